@@ -42,7 +42,10 @@ http::server_options with_routes(std::vector<http::listener_options> listeners, 
 
 http_service::http_service(std::vector<http::listener_options> listeners, const broker_config& config,
                            broker::node_host& host, const http_admission& admission)
-    : host_(host), metrics_(config, host), server_(with_routes(std::move(listeners), [this, &admission] {
+    : host_(host),
+      session_timeout_(config.broker_session_timeout_ms),
+      metrics_(config, host),
+      server_(with_routes(std::move(listeners), [this, &admission] {
         http::routes answers;
         answers.add("GET", "/healthz", [](const http::request&, http::responder respond) {
           respond(status_response(200, "up", "The process is running."));
@@ -124,6 +127,9 @@ void http_service::respond_in_sync(bool reports_lag, http::responder respond) {
 http::response http_service::response_to(health state) {
   if (state == health::ready) return status_response(200, "ready", "The node is serving clients.");
   if (state == health::lagging) return sync_response(broker::sync_status::waiting_for_replicas);
+  if (state == health::stalled)
+    return status_response(503, "stalled",
+                           "The node has not responded for broker.session.timeout.ms. Check its disks.");
   return status_response(503, "outside_cluster",
                          "The broker is fenced, or cannot reach the active controller that other nodes have. Check its "
                          "server log and its connections to the controllers.");
@@ -132,7 +138,10 @@ http::response http_service::response_to(health state) {
 void http_service::respond_with_health(broker::node& node, bool reports_lag, http::responder respond) {
   const auto& check = reports_lag ? lag_ : readiness_;
   // While shard 0 is busy, the last result applies: probes that time out under load would make every node unready.
-  if (check->is_pending.exchange(true)) return respond(response_to(check->last));
+  const auto now = std::chrono::steady_clock::now();
+  if (check->is_pending.exchange(true))
+    return respond(response_to(now - check->started_at > session_timeout_ ? health::stalled : check->last.load()));
+  check->started_at = now;
   auto finish = [&node, check, respond = std::move(respond)](bool is_lagging = false) mutable {
     const auto inside = is_lagging ? health::lagging : health::ready;
     const auto state = broker::is_outside_cluster(node.at(shard_id{0})) ? health::outside_cluster : inside;

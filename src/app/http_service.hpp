@@ -2,6 +2,7 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <memory>
 #include <string>
 #include <vector>
@@ -41,9 +42,10 @@ class http_service {
 
  private:
   enum class phase { starting, serving, stopping };
-  enum class health { ready, lagging, outside_cluster };
+  enum class health { ready, lagging, outside_cluster, stalled };
   struct health_check {
     std::atomic<bool> is_pending = false;
+    std::chrono::steady_clock::time_point started_at;  // HTTP thread only
     std::atomic<health> last = health::ready;
   };
 
@@ -54,6 +56,7 @@ class http_service {
   void respond_with_health(broker::node& node, bool reports_lag, http::responder respond);
 
   broker::node_host& host_;
+  std::chrono::milliseconds session_timeout_;
   metrics_page metrics_;
   std::atomic<phase> phase_ = phase::starting;
   std::atomic<broker::node*> node_ = nullptr;

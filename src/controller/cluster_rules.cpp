@@ -18,10 +18,17 @@ cluster_rules::cluster_rules(const metadata::image& image, const broker_config& 
   for (const auto& [id, broker] : image.brokers()) {
     if (broker->unclean_end) unclean_.push_back(id);
     if (broker->is_excluded() && !broker->fenced) excluded_ = id;
+    if (broker->fast_failover && !broker->fast_failover->incomplete_topics.empty()) repairing_.push_back(id);
     if (!broker->missing_directories.empty()) incomplete_.push_back(id);
     if (!broker->fenced) (broker->shutting_down ? stopping_ : active_).push_back(id);
   }
   for (const broker_id id : active_) active_cache_[cache_slot(id)] = id;
+}
+
+bool cluster_rules::is_last_choice(const uuid& topic, broker_id id) const noexcept {
+  if (is_excluded(id)) return true;
+  return has(repairing_, id) &&
+         std::ranges::binary_search(image_.find_broker(id)->fast_failover->incomplete_topics, topic);
 }
 
 bool cluster_rules::must_keep_leader(const uuid& topic, const metadata::partition_state& state) const noexcept {
@@ -62,6 +69,7 @@ void cluster_rules::count_as_gone(broker_id id) {
   remove(active_, id);
   active_cache_[cache_slot(id)].reset();
   remove(stopping_, id);
+  if (excluded_ == id) excluded_ = {};
 }
 
 const cluster_rules::topic_demands& cluster_rules::demands_of(const metadata::topic& topic) {

@@ -27,6 +27,8 @@ class cluster_rules {
   bool is_stopping(broker_id id) const noexcept { return has(stopping_, id); }
   // Whether the broker is the last choice for every partition (excluded_brokers.hpp).
   bool is_excluded(broker_id id) const noexcept { return id == excluded_ && id != broker_id{}; }
+  // Whether the broker is elected for the topic only if no other replica can lead.
+  bool is_last_choice(const uuid& topic, broker_id id) const noexcept;
   // Whether the leader is unreachable or excluded, and replacing it before it is fenced could lose acks=0 or acks=1
   // records.
   bool must_keep_leader(const uuid& topic, const metadata::partition_state& state) const noexcept;
@@ -81,6 +83,7 @@ class cluster_rules {
   std::array<std::optional<broker_id>, 256> active_cache_{};
   sorted_brokers stopping_;
   broker_id excluded_;
+  sorted_brokers repairing_;  // they have incomplete replicas
   sorted_brokers unclean_;
   sorted_brokers incomplete_;  // they lack a data directory that they had
   bool has_eligible_replicas_;

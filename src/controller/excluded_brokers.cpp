@@ -24,16 +24,16 @@ bool leads_any_partition(const metadata::image& image, broker_id id) {
 
 }  // namespace
 
-void slow_follower_reports::add(broker_id leader, broker_id follower, broker_epoch follower_epoch, time_point now) {
-  if (leader != follower) reports_.insert_or_assign({follower, leader}, report{follower_epoch, now});
+bool slow_follower_reports::add(broker_id leader, broker_id follower, broker_epoch follower_epoch, time_point now) {
+  return leader != follower && reports_.insert_or_assign({follower, leader}, report{follower_epoch, now}).second;
 }
 
 void slow_follower_reports::expire(time_point now) {
   std::erase_if(reports_, [now](const auto& entry) { return entry.second.received + lifetime <= now; });
 }
 
-std::vector<broker_id> slow_follower_reports::leaders_against(const metadata::image& image,
-                                                              const metadata::broker_registered& broker) const {
+std::vector<broker_id> slow_follower_reports::reporting_leaders(const metadata::image& image,
+                                                                const metadata::broker_registered& broker) const {
   std::vector<broker_id> leaders;
   for (auto at = reports_.lower_bound({broker.id, broker_id{}}); at != reports_.end(); ++at) {
     const auto [follower, leader] = at->first;
@@ -54,7 +54,7 @@ broker_id broker_to_exclude(const metadata::image& image, const slow_follower_re
   std::size_t most = reports_needed - 1;
   for (const auto& [id, broker] : image.brokers()) {
     if (broker->fenced || (broker->shutting_down && !broker->unreachable)) continue;
-    const auto count = reports.leaders_against(image, *broker).size();
+    const auto count = reports.reporting_leaders(image, *broker).size();
     if (broker->is_excluded() && (count >= reports_needed || !may_readmit)) return id;
     if (count <= most) continue;
     chosen = id;
@@ -70,12 +70,11 @@ std::vector<metadata::record> update_exclusions(const metadata::image& image, co
   for (const auto& [id, broker] : image.brokers()) {
     const bool is_excluded = id == excluded;
     const bool is_avoided = !broker->fenced && (is_excluded || broker->unreachable);
-    const bool is_unlisted =
-        is_avoided && (broker->is_unlisted || unresponsive.contains(id)) && !leads_any_partition(image, id);
+    const bool is_unlisted = is_avoided && unresponsive.contains(id) && !leads_any_partition(image, id);
     if (is_excluded == broker->is_excluded() && is_unlisted == broker->is_unlisted) continue;
     auto changed = *broker;
     if (is_excluded != broker->is_excluded()) {
-      const auto leaders = is_excluded ? reports.leaders_against(image, *broker) : std::vector<broker_id>{};
+      const auto leaders = is_excluded ? reports.reporting_leaders(image, *broker) : std::vector<broker_id>{};
       changed.excluded_by = metadata::broker_list(std::span<const broker_id>(leaders));
     }
     changed.is_unlisted = is_unlisted;

@@ -1,7 +1,6 @@
 #include "partition_change.hpp"
 
 #include <algorithm>
-#include <utility>
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/controller/replication_defaults.hpp"
@@ -206,14 +205,16 @@ class partition_step {
   }
 
   void elect(leader_choice choice) {
-    const auto is_first_choice = [this](broker_id id) { return can_lead(id) && !rules_.is_excluded(id); };
+    const auto is_first_choice = [this](broker_id id) { return can_lead(id) && !rules_.is_last_choice(topic_, id); };
     if (choice == leader_choice::preferred && is_first_choice(next_.replicas[0])) return lead(next_.replicas[0]);
     const broker_id leader = next_.leader;
-    if (next_.isr.contains(leader) && is_first_choice(leader)) return;
+    const bool can_continue = next_.isr.contains(leader) && can_lead(leader);
+    if (can_continue && !rules_.is_excluded(leader)) return;
     if (rules_.must_keep_leader(topic_, next_)) return;
     for (const broker_id id : next_.replicas) {
       if (is_first_choice(id)) return lead(id);
     }
+    if (can_continue) return;
     for (const broker_id id : next_.replicas) {
       if (can_lead(id)) return lead(id);
     }
@@ -309,10 +310,11 @@ broker_list without_excluded(cluster_rules& rules, const metadata::topic& topic,
   if (others.size() == s.isr.size()) return others;
   const auto needed =
       std::max(required_isr(s, rules.demands_of(topic).min_insync_replicas), isr_size_without_slow_replica);
-  const auto serving =
-      std::count_if(others.begin(), others.end(), [&](broker_id id) { return rules.can_serve(s, id); });
+  const auto serving = filtered(others, [&](broker_id id) { return rules.can_serve(s, id); });
+  const auto after_reassignment =
+      without(without(serving, s.removing_replicas), s.adding_replicas).size() + s.adding_replicas.size();
   const bool keeps_leading = rules.is_excluded(s.leader) && rules.must_keep_leader(topic.id(), s);
-  return keeps_leading || std::cmp_less(serving, needed) ? s.isr : others;
+  return keeps_leading || std::min(serving.size(), after_reassignment) < needed ? s.isr : others;
 }
 
 }  // namespace

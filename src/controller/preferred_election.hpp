@@ -15,7 +15,7 @@ inline std::optional<metadata::partition_state> with_preferred_leader(cluster_ru
                                                                       const metadata::partition_state& state) {
   const broker_id preferred = state.replicas[0];
   if (state.leader == preferred || !state.isr.contains(preferred) || !rules.can_serve(state, preferred) ||
-      rules.is_excluded(preferred) || rules.must_keep_leader(topic.id(), state))
+      rules.is_last_choice(topic.id(), preferred) || rules.must_keep_leader(topic.id(), state))
     return std::nullopt;
   auto next = next_state(rules, topic, state, state, leader_choice::preferred);
   JD_ASSERT(next && next->leader == preferred, topic.name(), preferred.value());

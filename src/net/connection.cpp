@@ -298,7 +298,8 @@ void connection::flush() {
     // A connection that isn't read counts as idle.
     const bool may_part =
         is_parting_ && (is_quiet_ || is_muted() || is_waiting || socket_.slot != slot_state::admitted);
-    if (!is_reading_ || may_part) return table_.close(*this, "the client is to use another broker");
+    if (!is_reading_) return table_.close(*this, "the server is shutting down");
+    if (may_part) return table_.close(*this, "the client must refresh its metadata");
     if (is_parting_) {
       is_readable_ = true;  // perhaps: what has come since is taken before it closes
       table_.take_turn_later(*this);

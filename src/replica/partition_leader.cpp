@@ -124,6 +124,14 @@ void partition_leader::eligible(broker_id follower, bool may_be_in_isr) {
   if (follower_state* f = find(follower)) f->eligible = may_be_in_isr;
 }
 
+void partition_leader::reassigning(std::span<const broker_id> adding, std::span<const broker_id> removing) {
+  is_removing_ = has(removing, self_);
+  for (follower_state& f : followers_) {
+    f.is_adding = has(adding, f.id);
+    f.is_removing = has(removing, f.id);
+  }
+}
+
 // KIP-966: nothing becomes committed while the ISR is smaller than min.insync.replicas.
 bool partition_leader::advance() {
   if (!has_enough_replicas()) return false;
@@ -150,15 +158,22 @@ bool partition_leader::may_join(const follower_state& f) const noexcept {
 void partition_leader::avoid(std::span<const broker_id> slow) {
   const auto minimum = resolve_min_isr(settings_.min_insync_replicas, replication_factor_);
   const auto needed = std::max(static_cast<std::size_t>(minimum), isr_size_without_slow_replica);
-  auto size = 1 + static_cast<std::size_t>(std::ranges::count_if(followers_, &follower_state::is_wanted));
+  // The ISR must be large enough now, and when the reassignment completes.
+  const auto can_spare = [&](const follower_state& spared) {
+    std::size_t size = 1;
+    std::size_t final_size = is_removing_ ? 0 : 1;
+    for (const follower_state& f : followers_) {
+      if (&f != &spared && f.is_wanted) ++size;
+      if (f.is_adding || (&f != &spared && f.is_wanted && !f.is_removing)) ++final_size;
+    }
+    return size >= needed && (spared.is_removing || final_size >= needed);
+  };
   offset furthest = no_offset;
   for (const follower_state& f : followers_) furthest = std::max(furthest, f.end);
   for (const bool in_isr : {false, true}) {
     for (follower_state& f : followers_) {
-      if (size <= needed || !f.is_wanted || f.in_isr != in_isr || !has(slow, f.id)) continue;
-      if (in_isr && f.end >= furthest) continue;
-      f.is_wanted = false;
-      --size;
+      if (!f.is_wanted || f.in_isr != in_isr || !has(slow, f.id) || (in_isr && f.end >= furthest)) continue;
+      f.is_wanted = !can_spare(f);
     }
   }
 }

@@ -7,6 +7,8 @@ namespace jackdaw::replica {
 namespace {
 
 constexpr int much_slower_factor = 3;
+// TCP needs many round trips for a burst of records, during which the follower shows no progress.
+constexpr int round_trips_allowed = 32;
 constexpr duration peak_half_life = std::chrono::seconds(3);
 // Covers the interval between the fetches of a follower that its disk throttles.
 constexpr duration busy_grace_max = std::chrono::seconds(5);
@@ -56,8 +58,8 @@ void slow_followers::evaluate(const ack_summary& summary, time_point at, duratio
   const auto wait = std::max(summary.fastest.value_or(duration::zero()), summary.silence);
   if (wait <= delay_allowed) return;
   const auto others = delay_of_others(summary.replica, at - wait, at);
-  if (!others) return excuse(at);
-  const auto limit = delay_allowed + much_slower_factor * (state.best.value_or(duration::zero()) + *others);
+  if (!others || !state.best) return excuse(at);
+  const auto limit = delay_allowed + round_trips_allowed * *state.best + much_slower_factor * *others;
   if (summary.fastest && *summary.fastest <= limit) return excuse(at);
   const auto start = std::max(at - wait, state.excused_until);
   if (at - start <= limit || at <= state.counted_until) return;
@@ -79,7 +81,9 @@ void slow_followers::evaluate(const ack_summary& summary, time_point at, duratio
 
 void slow_followers::end_probations(time_point now) {
   for (auto& [id, state] : replicas_) {
-    if (!state.verdict || now < state.late_at + state.probation) continue;
+    // Without writes, nothing shows that it has recovered.
+    const bool has_evidence = state.excused_until > state.late_at;
+    if (!state.verdict || now < state.late_at + (has_evidence ? state.probation : probation_max)) continue;
     state.verdict.reset();
     state.recovered_at = now;
   }

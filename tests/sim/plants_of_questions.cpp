@@ -27,10 +27,10 @@ using moves_request = protocol::alter_partition_reassignments_request;
 
 }  // namespace
 
-std::optional<replica::isr_proposal> true_propose(replica::partition_leader* leader, time_point now,
-                                                  bool in_any_case) asm("__real_" JACKDAW_PROPOSE_ISR);
-std::optional<replica::isr_proposal> seen_propose(replica::partition_leader* leader, time_point now,
-                                                  bool in_any_case) asm("__wrap_" JACKDAW_PROPOSE_ISR);
+std::optional<replica::isr_proposal> true_propose(replica::partition_leader* leader, time_point now, bool in_any_case,
+                                                  std::span<const broker_id> slow) asm("__real_" JACKDAW_PROPOSE_ISR);
+std::optional<replica::isr_proposal> seen_propose(replica::partition_leader* leader, time_point now, bool in_any_case,
+                                                  std::span<const broker_id> slow) asm("__wrap_" JACKDAW_PROPOSE_ISR);
 bool refuse(replica::partition_leader* leader, std::uint64_t number, time_point now) asm(JACKDAW_ISR_REFUSED);
 assigned true_assign(const metadata::image& image, const protocol::assign_replicas_to_dirs_request& request,
                      const broker_config& config) asm("__real_" JACKDAW_ASSIGN_REPLICAS);
@@ -42,8 +42,9 @@ moved seen_move(const metadata::image& image, const moves_request& request,
                 const broker_config& config) asm("__wrap_" JACKDAW_ALTER_REASSIGNMENTS);
 
 // The first one may have been refused, for all that a leader knows without its number.
-std::optional<replica::isr_proposal> seen_propose(replica::partition_leader* leader, time_point now, bool in_any_case) {
-  auto out = true_propose(leader, now, in_any_case);
+std::optional<replica::isr_proposal> seen_propose(replica::partition_leader* leader, time_point now, bool in_any_case,
+                                                  std::span<const broker_id> slow) {
+  auto out = true_propose(leader, now, in_any_case, slow);
   if (out && out->number > 1 && is_mistaken == misunderstanding::refusals) (void)refuse(leader, out->number, now);
   return out;
 }

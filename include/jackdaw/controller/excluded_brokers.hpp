@@ -1,7 +1,7 @@
 // A broker that two leaders report as a slow follower (replica/slow_followers.hpp) is excluded. It coordinates no
 // groups, and is the last choice for every partition: it leads only if no other replica can, or if its fast failover
-// policy requires that, and it stays in an ISR only while that would otherwise be too small. So an exclusion never
-// makes a partition less available. Its partitions follow by the walk (walks.hpp). Pure.
+// policy requires that, and it stays in an ISR only while that would otherwise be too small. So an exclusion
+// takes no partition offline. Its partitions follow by the walk (walks.hpp). Pure.
 #pragma once
 
 #include <chrono>
@@ -20,11 +20,13 @@ class slow_follower_reports {
  public:
   static constexpr duration lifetime = std::chrono::seconds(3);
 
-  void add(broker_id leader, broker_id follower, broker_epoch follower_epoch, time_point now);
+  // False if it repeats a report.
+  bool add(broker_id leader, broker_id follower, broker_epoch follower_epoch, time_point now);
   void expire(time_point now);
   bool empty() const noexcept { return reports_.empty(); }
   // The serving brokers that report this registration.
-  std::vector<broker_id> leaders_against(const metadata::image& image, const metadata::broker_registered& broker) const;
+  std::vector<broker_id> reporting_leaders(const metadata::image& image,
+                                           const metadata::broker_registered& broker) const;
 
  private:
   struct report {
@@ -41,7 +43,7 @@ bool supports_exclusion(const metadata::image& image);
 // new controller.
 broker_id broker_to_exclude(const metadata::image& image, const slow_follower_reports& reports, bool may_readmit);
 
-// Excludes that broker and readmits any other. A broker that is excluded or unreachable is omitted from Metadata once
+// Excludes that broker and readmits any other. A broker that is excluded or unreachable is omitted from Metadata while
 // it is `unresponsive` and leads nothing: it cannot redirect its clients itself.
 std::vector<metadata::record> update_exclusions(const metadata::image& image, const slow_follower_reports& reports,
                                                 bool may_readmit, const std::set<broker_id>& unresponsive);

@@ -161,11 +161,12 @@ struct feature_support {
   bool operator==(const feature_support&) const = default;
 };
 
-// Which of a broker's leaderships may move while it is unreachable but not yet fenced.
+// Which of a broker's leaderships may move while it is unreachable or excluded, and which ones it should not get.
 struct fast_failover_policy {
   std::int64_t version = 0;  // increases with each change within one incarnation of the broker
   bool enabled = false;
   std::vector<uuid> excluded_topics = {};
+  std::vector<uuid> incomplete_topics = {};  // sorted; a replica lacks records that another one can serve
   bool operator==(const fast_failover_policy&) const = default;
 };
 
@@ -199,7 +200,7 @@ struct broker_registered {
   bool has_expired_session() const noexcept { return fenced && unreachable; }
   bool is_excluded() const noexcept { return !excluded_by.empty(); }
   // Whether Metadata omits it because it does not respond.
-  bool is_omitted() const noexcept { return fenced ? unreachable : is_unlisted; }
+  bool is_omitted() const noexcept { return fenced ? unreachable : is_unlisted && (unreachable || is_excluded()); }
   bool operator==(const broker_registered&) const = default;
 };
 

@@ -72,6 +72,8 @@ class partition_leader {
   // Whether the broker may be proposed for the ISR: not while it is fenced or shutting down, nor before its first fetch
   // since it registered.
   void eligible(broker_id follower, bool may_be_in_isr);
+  // The reassignment in progress, which decides how many replicas an ISR without a slow follower will keep.
+  void reassigning(std::span<const broker_id> adding, std::span<const broker_id> removing);
 
   // ---- effects
   // The ISR that this leader wants, if it differs from the one decided or is asked for in any case; one proposal at a
@@ -131,6 +133,8 @@ class partition_leader {
     bool proposed = false;  // in the proposal that is out
     bool eligible = true;
     bool is_wanted = false;  // by the last call of propose_isr()
+    bool is_adding = false;
+    bool is_removing = false;
     std::int64_t fetch_id = 0;
     offset end = no_offset;  // unknown until its first fetch
     offset log_start = no_offset;
@@ -158,6 +162,7 @@ class partition_leader {
   std::vector<follower_state> followers_;
   std::size_t isr_size_ = 1;
   std::size_t replication_factor_ = 1;
+  bool is_removing_ = false;
   offset epoch_start_;
   offset log_end_;
   offset high_watermark_;

@@ -65,9 +65,10 @@ constexpr event_pattern event_patterns[] = {
     {"broker_unreachable", "Broker {broker} became unreachable[: {reason:}]"},
     {"broker_reachable", "Broker {broker} became reachable again"},
     {"follower_slow",
-     "Broker {broker} found follower {follower} slow[: it took {delay_ms} ms, and other replicas {other_delay_ms} ms]"},
-    {"follower_recovered", "Broker {broker} no longer finds follower {follower} slow"},
-    {"broker_excluded", "Broker {broker} was excluded[, because brokers {reported_by} found it slow]"},
+     "Broker {broker} reported follower {follower} as slow[: it took {delay_ms} ms, and other replicas "
+     "{other_delay_ms} ms]"},
+    {"follower_recovered", "Broker {broker} no longer reports follower {follower} as slow"},
+    {"broker_excluded", "Broker {broker} was excluded[, because brokers {reported_by} reported it as slow]"},
     {"broker_readmitted", "Broker {broker} is no longer excluded"},
     {"broker_shutting_down", "Broker {broker} started a controlled shutdown"},
     {"broker_stopped", "Broker {broker} completed its controlled shutdown"},

@@ -201,7 +201,7 @@ constexpr key_row broker_own_table[] = {
      "disables the wait."},
     {"jackdaw.slow.follower.timeout.ms", int32, "1000", at_least(0), cluster_wide, low, honoured, "",
      "Time after which a leader removes a follower from the ISR if it is much slower than the other replicas. A broker "
-     "that two leaders remove is excluded. 0 disables both."},
+     "that two leaders report is excluded. 0 disables both."},
     {"jackdaw.writeback.pacing.enable", boolean, "true", any, read_only, low, honoured, "",
      "Whether the node starts disk writeback as files grow, and throttles writers while a disk is behind. If `false`, "
      "the kernel does both, and offset commits can wait behind its bursts."},

@@ -43,9 +43,9 @@ struct connection {
   bool is_delegated = false;                // stands for a console user, for one request
   bool is_audited_as_node = false;
   bool has_group_heartbeats = false;
-  bool must_stay_open = false;  // see client_release
-  std::unique_ptr<client_login> login{};   // null: its listener has no logins
-  std::string refusal{};                   // why nothing is answered on it; empty: it is
+  bool must_stay_open = false;            // closing it could lose acks=0 records or state (entry/client_release.hpp)
+  std::unique_ptr<client_login> login{};  // null: its listener has no logins
+  std::string refusal{};                  // why nothing is answered on it; empty: it is
   // Requests that wait for the active controller or are there, by forwarding's numbers; they go when the connection
   // goes. And the last one that was sent there.
   std::vector<std::uint64_t> forwarded{};
@@ -59,7 +59,6 @@ struct connection {
   relay_order relays{};
   time_point disk_throttled_until{};  // the delays of pipelined Produce requests add up here
   time_point opened{};
-  std::optional<time_point> added_offsets_at{};  // while its last request is AddOffsetsToTxn
 };
 
 }  // namespace jackdaw::broker

@@ -9,6 +9,8 @@ namespace {
 constexpr duration exclusion_check_interval = std::chrono::milliseconds(100);
 // Five Raft heartbeats.
 constexpr duration unresponsive_after = std::chrono::milliseconds(500);
+// Each omission closes client connections, so a lossy link must not cause one after the other.
+constexpr duration listed_again_after = std::chrono::seconds(3);
 // The controller decides nothing during a transfer, so one that fails must not be repeated immediately.
 constexpr duration transfer_retry_interval = std::chrono::seconds(5);
 
@@ -26,8 +28,7 @@ broker_exclusions::broker_exclusions(shard_context& control_shard, quorum& q, co
 }
 
 void broker_exclusions::on_report(broker_id leader, broker_id follower, broker_epoch follower_epoch) {
-  reports_.add(leader, follower, follower_epoch, shard_.now.steady);
-  check_after(duration::zero());
+  if (reports_.add(leader, follower, follower_epoch, shard_.now.steady)) check_after(duration::zero());
 }
 
 void broker_exclusions::applied() {
@@ -75,13 +76,17 @@ bool broker_exclusions::transfers_role(broker_id excluded) {
   return true;
 }
 
-std::set<broker_id> broker_exclusions::unresponsive_brokers() const {
+std::set<broker_id> broker_exclusions::unresponsive_brokers() {
   std::set<broker_id> out;
   const auto& followers = quorum_.raft()->followers();
   for (const auto& [id, broker] : state_.committed()->brokers()) {
     const auto follower = followers.find(id);
     const auto heard = follower == followers.end() ? started_ : std::max(started_, follower->second.heard);
-    if (id != shard_.node_id() && shard_.now.steady - heard >= unresponsive_after) out.insert(id);
+    auto& silent_at = silent_at_.try_emplace(id, started_).first->second;
+    if (shard_.now.steady - heard >= unresponsive_after) silent_at = shard_.now.steady;
+    const bool is_silent = silent_at == shard_.now.steady && silent_at != started_;
+    const bool stays_unlisted = broker->is_unlisted && shard_.now.steady < silent_at + listed_again_after;
+    if (id != shard_.node_id() && (is_silent || stays_unlisted)) out.insert(id);
   }
   return out;
 }

@@ -2,6 +2,7 @@
 // reports and submits the decisions. A controller that is itself to be excluded first transfers its role.
 #pragma once
 
+#include <map>
 #include <set>
 
 #include "active_controller.hpp"
@@ -23,7 +24,7 @@ class broker_exclusions {
   void check_after(duration delay);
   void check();
   bool transfers_role(broker_id excluded);
-  std::set<broker_id> unresponsive_brokers() const;
+  std::set<broker_id> unresponsive_brokers();
 
   shard_context& shard_;
   quorum& quorum_;
@@ -31,6 +32,7 @@ class broker_exclusions {
   active_controller& controller_;
   controller::slow_follower_reports reports_;
   time_point started_;
+  std::map<broker_id, time_point> silent_at_;  // when each broker was last found unresponsive
   time_point may_readmit_at_;
   time_point next_transfer_ = time_point::min();
   raft_index noted_;  // the last change of brokers that was checked

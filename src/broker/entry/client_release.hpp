@@ -1,9 +1,8 @@
-// Releases clients that wait for a broker which does not respond. librdkafka and franz-go abandon their requests to a
-// broker that Metadata omits, but they refresh their metadata only after a timeout or a closed connection. So when a
-// broker is omitted, two healthy brokers close their client connections once, each while it has no request in flight.
+// Releases clients that wait for a broker which does not respond. Some clients abandon their requests to a broker that
+// Metadata no longer lists at its address, but they refresh their metadata only after a timeout or a closed connection.
+// So two healthy brokers close the connections of those clients once, each while it has no request in flight.
 #pragma once
 
-#include <set>
 #include <unordered_map>
 
 #include "clients/connection.hpp"
@@ -14,31 +13,27 @@
 
 namespace jackdaw::broker {
 
+// Includes the clients that are built on it.
+bool is_librdkafka(const connection& c);
+// Whether a client that has sent this request loses nothing with its connection. A share consumer would lose its
+// acquired records, and another consumer could look for its coordinator on the omitted broker.
+bool survives_reconnect(protocol::api_key key) noexcept;
+
 // One per shard.
 class client_release {
  public:
   using connection_map = std::unordered_map<connection_id, connection>;
 
   // Both outlive this.
-  client_release(shard_context& shard, connection_map& connections) : shard_(shard), connections_(connections) {}
+  client_release(shard_context& shard, const connection_map& connections) : shard_(shard), connections_(connections) {}
 
   void apply(const metadata::delta& change);
-  void on_request(connection& c, protocol::api_key key) {
-    c.added_offsets_at.reset();
-    if (key == protocol::api_key::offset_commit || key == protocol::api_key::join_group) c.must_stay_open = true;
-    if (key == protocol::api_key::add_offsets_to_txn) watch_transaction(c);
-  }
 
  private:
   task<> close_connections(duration delay);
-  void watch_transaction(connection& c);
-  void wake_transactions();
 
   shard_context& shard_;
-  connection_map& connections_;
-  time_point omitted_at_ = time_point::min();  // the last broker
-  std::set<connection_id> transactions_;
-  timer transaction_check_{shard_.timers, shard_.tasks};
+  const connection_map& connections_;
   task_scope tasks_{shard_.tasks};
 };
 

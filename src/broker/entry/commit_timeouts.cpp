@@ -10,7 +10,7 @@ namespace {
 
 // A client that waits for each response reaches this only after minutes. One that pipelines its commits would otherwise
 // fill its connection's in-flight limit, and its heartbeats would not be read.
-constexpr std::size_t overdue_per_client_max = 128;
+constexpr int overdue_per_client_max = 128;
 
 // An estimate that includes the decoded request and the coordinator's records.
 std::size_t memory_of_commit(const request& r) { return 2048 + 8 * r.frame()->view().size(); }
@@ -29,10 +29,16 @@ void commit_timeouts::start(std::uint64_t number, request& r) {
 }
 
 request_ptr commit_timeouts::take_over(request& r) {
-  if (overdue_.empty()) overdue_by_client_.clear();
+  if (overdue_by_client_.size() > 2 * clients_after_pruning_) {
+    std::erase_if(overdue_by_client_, [](const auto& entry) { return entry.second.expired(); });
+    clients_after_pruning_ = overdue_by_client_.size();
+  }
   overdue_.push_back(r.timeout());
   r.timeout().memory = shard_.pools().overdue_commits.force_lease(memory_of_commit(r));
-  if (const auto* client = r.client()) ++overdue_by_client_[client->info.peer_address];
+  if (const auto* client = r.client()) {
+    auto& share = overdue_by_client_[client->info.peer_address];
+    share = r.timeout().client = share.expired() ? std::make_shared<char>() : share.lock();
+  }
   return r.split_off_response();
 }
 
@@ -41,7 +47,7 @@ bool commit_timeouts::must_reject(const request& r) const {
   if (shard_.pools().overdue_commits.available() == 0) return true;
   const auto* client = r.client();
   const auto found = client != nullptr ? overdue_by_client_.find(client->info.peer_address) : overdue_by_client_.end();
-  return found != overdue_by_client_.end() && found->second >= overdue_per_client_max;
+  return found != overdue_by_client_.end() && found->second.use_count() >= overdue_per_client_max;
 }
 
 void commit_timeouts::expire() {

@@ -5,6 +5,7 @@
 #include <boost/intrusive/list.hpp>
 #include <cstdint>
 #include <map>
+#include <memory>
 #include <string>
 #include <utility>
 
@@ -37,8 +38,8 @@ class commit_timeouts {
   unique_function<void(std::uint64_t, request&)> on_timeout_;
   list running_;
   list overdue_;
-  // By client address and port, since `overdue_` was last empty.
-  std::map<std::string, std::size_t> overdue_by_client_;
+  std::map<std::string, std::weak_ptr<void>> overdue_by_client_;  // by address and port
+  std::size_t clients_after_pruning_ = 0;
   timer first_deadline_{shard_.timers, shard_.tasks};
 };
 

@@ -49,7 +49,7 @@ void dispatch(request_ptr r, const api_entry& entry) {
   auto* from = r->client();
   if (from == nullptr) return;
   if (is_group_heartbeat(r->api().key)) from->has_group_heartbeats = true;
-  r->home().client_release.on_request(*from, r->api().key);
+  if (!survives_reconnect(r->api().key)) from->must_stay_open = true;
   if (is_from_relay_lane(*r, *from)) r->let_others_pass();
   if (is_inter_node_request(*r, *from)) {
     r->skip_quotas();

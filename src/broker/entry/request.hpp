@@ -37,8 +37,9 @@ struct commit_timeout : boost::intrusive::list_base_hook<boost::intrusive::link_
   request* owner = nullptr;
   std::uint64_t number = 0;
   time_point deadline{};
-  budget_lease memory;       // once the commit is overdue
-  bool has_expired = false;  // the handler must fail the request instead of submitting it
+  budget_lease memory;           // once the commit is overdue
+  std::shared_ptr<void> client;  // the same; its use count is the number of that client's overdue commits
+  bool has_expired = false;      // the handler must fail the request instead of submitting it
 };
 
 // Lives on the shard that took it, or travels inside a message that comes back there; answered and destroyed at home.

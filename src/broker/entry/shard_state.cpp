@@ -78,7 +78,7 @@ connection* shard_state::find_connection(connection_id id) noexcept {
 }
 
 bool shard_state::is_named(const metadata::broker_registered& b) const {
-  if (!b.fenced) return !b.is_unlisted;
+  if (!b.fenced) return true;
   const auto lost = lost_since_.find(b.id);
   return lost != lost_since_.end() &&
          now.steady < lost->second + std::chrono::milliseconds(config().broker_session_timeout_ms);

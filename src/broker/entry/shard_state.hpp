@@ -80,8 +80,8 @@ class shard_state final : public shard_context, private partition_events {
   void update_wake();
   // The wake-up that was asked for has come.
   void forget_wake() noexcept { requested_wake_ = time_point::max(); }
-  // Whether Metadata lists this broker. One that was fenced before its session expired, as after a crash, stays listed
-  // for a session timeout, because librdkafka can hang if its coordinator is omitted.
+  // Whether the broker is unfenced, or was fenced less than a session timeout ago. Metadata lists it for that long,
+  // because librdkafka can hang if its coordinator is omitted.
   bool is_named(const metadata::broker_registered& b) const;
   // Applies the changes that this shard has not yet read from the metadata feed.
   void catch_up();
@@ -148,6 +148,7 @@ class shard_state final : public shard_context, private partition_events {
   void log_recovered(std::uint64_t bytes_checked) override;
   void replica_in(const partition_key& key, const uuid& where) override { reports.report(key, where); }
   void disk_erred(std::size_t directory) override;
+  void completeness_changed(const uuid& topic, bool is_incomplete) override;
   void acks_summarized(std::vector<replica::ack_summary> summaries) override;
   void closed_uncleanly() override { closed_cleanly = false; }
 
@@ -161,7 +162,7 @@ class shard_state final : public shard_context, private partition_events {
   // has_authorizer() of these registrations.
   mutable metadata::image::broker_map checked_brokers_;
   mutable bool has_authorizer_ = false;
-  std::map<broker_id, time_point> lost_since_;  // when this shard saw a broker fenced before its session expired
+  std::map<broker_id, time_point> lost_since_;  // when this shard saw a broker fenced
   bool is_catching_up_ = false;
   bool has_subscriptions_ = false;
   bool has_settings_ = false;  // `dynamic` is of the image, not of the file

@@ -27,6 +27,11 @@ class fast_failover {
   task<> exclude(uuid topic);
   // Undoes one exclude().
   void include(const uuid& topic);
+  // As failover_exclusions::count_incomplete.
+  void count_incomplete(const uuid& topic, bool is_incomplete) {
+    exclusions_.count_incomplete(topic, is_incomplete);
+    policy_changed();
+  }
 
   // -1: no active controller is known.
   void controller_changed(broker_id controller);

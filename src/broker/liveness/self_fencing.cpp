@@ -33,9 +33,10 @@ bool self_fencing::fence_as_partitioned() {
   if (!behind_since_ || (monitor.self_fenced_since() && !monitor.keeps_leaderships())) return false;
   monitor.set_keeps_leaderships(false);
   monitor.set_self_fenced_since(shard_.now.steady);
-  shard_.log(log_level::error,
-             "Broker cannot reach the active controller, but other nodes can. Other brokers take over its partitions, "
-             "and it serves no clients until it has caught up. Check its connections to the controllers");
+  shard_.log(
+      log_level::error,
+      "Broker cannot reach the active controller, but other nodes can. In-sync replicas take over its partitions, "
+      "and it serves no clients until it has caught up. Check its connections to the controllers");
   return true;
 }
 

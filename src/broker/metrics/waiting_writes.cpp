@@ -28,10 +28,7 @@ std::vector<broker_id> replicas_lacking(const shard_state& shard, partition& p, 
 
 std::optional<waiting_write> oldest_waiting_write(const leading& l, time_point now) {
   if (l.for_all.is_empty()) return std::nullopt;
-  std::vector<ack_queue::waiter> all;
-  auto copy = l.for_all;
-  copy.take_all(all);
-  const auto& first = all.front();
+  const auto& first = l.for_all.front();
   // The request's timer started with the wait.
   const auto timeout = std::chrono::milliseconds(std::max(first.append->job->timeout_ms, 0));
   return waiting_write{first.end, now - (first.append->timer.when - timeout)};

@@ -22,6 +22,12 @@ void shard_state::post_to_fetchers(shard_id to, unique_function<void(replica_fet
   env.post(to, [run = std::move(message)](broker::shard& s) mutable { run(s.state().partitions.fetchers()); });
 }
 
+void shard_state::completeness_changed(const uuid& topic, bool is_incomplete) {
+  env.post(control_shard_id, [topic, is_incomplete](broker::shard& s) {
+    if (const auto& member = s.state().metadata) member->failover().count_incomplete(topic, is_incomplete);
+  });
+}
+
 void shard_state::acks_summarized(std::vector<replica::ack_summary> summaries) {
   env.post(control_shard_id, [sent = std::move(summaries), at = now.steady](broker::shard& control) mutable {
     auto& s = control.state();

@@ -195,7 +195,7 @@ void shard_state::note_lost_brokers(const metadata::delta& change) {
   for (const broker_id id : change.brokers) {
     const auto* broker = change.after->find_broker(id);
     const auto* before = change.before->find_broker(id);
-    if (broker == nullptr || !broker->fenced || broker->has_expired_session()) {
+    if (broker == nullptr || !broker->fenced) {
       lost_since_.erase(id);
     } else if (before != nullptr && !before->fenced) {
       lost_since_[id] = now.steady;

@@ -52,6 +52,8 @@ class partition_events {
   // To the active controller: in which data directory this replica is, or one of the ids in
   // metadata/replica_directories.hpp that say why it can't be used. The cluster's state answers.
   virtual void replica_in(const partition_key& key, const uuid& where) = 0;
+  // To the active controller: one replica of the topic has become incomplete, or is no longer.
+  virtual void completeness_changed(const uuid& topic, bool is_incomplete) = 0;
   // To shard 0, which returns the slow followers to partition_roles.
   virtual void acks_summarized(std::vector<replica::ack_summary> summaries) = 0;
   // To shard 0: an operation failed in this data directory, and not for want of room.

@@ -23,6 +23,7 @@ auto encode_broker_details(const registration_request& r) {
     details.fast_failover_version = policy->version;
     details.fast_failover_enabled = policy->enabled;
     details.fast_failover_excluded_topics = policy->excluded_topics;
+    details.incomplete_topics = policy->incomplete_topics;
   }
   if (r.registration.coordinator_settings) {
     for (const auto& [name, value] : *r.registration.coordinator_settings) {
@@ -118,7 +119,7 @@ registration_request from_message(const broker_registration_request& message) {
     r.registration.noted_epoch = details->noted_epoch;
     if (details->fast_failover_version > 0) {
       r.registration.fast_failover = {details->fast_failover_version, details->fast_failover_enabled,
-                                      details->fast_failover_excluded_topics};
+                                      details->fast_failover_excluded_topics, details->incomplete_topics};
     }
     auto& settings = r.registration.coordinator_settings.emplace();
     for (const auto& s : details->settings) settings.emplace(s.name, s.value);

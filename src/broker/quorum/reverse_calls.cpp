@@ -14,6 +14,8 @@ constexpr duration reverse_call_timeout = std::chrono::seconds(60);
 // Only the broker can replace its connection, and a proxy keeps that of a dead broker open. A live broker responds to
 // Raft's heartbeats, however long a call takes.
 constexpr duration broker_silence_max = std::chrono::seconds(3);
+// A timer that is this late shows that the controller was paused, and has yet to read the responses.
+constexpr duration own_pause_min = std::chrono::milliseconds(500);
 
 // When a call to this broker fails, unless the broker responds to Raft before then.
 time_point silence_deadline(const quorum& q, broker_id id, time_point sent) {
@@ -35,13 +37,15 @@ void reverse_calls::call(broker_id to, bytes_view request, response_function don
   const bool can_send = quorum_.raft() != nullptr && quorum_.routes().route_to(to);
   const auto sent = shard_.now.steady;
   const auto limit = sent + (can_send ? reverse_call_timeout : std::chrono::milliseconds(1));
-  const auto watch = [this, to, id, sent, limit](this const auto& self) -> void {
-    const auto deadline = std::min(limit, silence_deadline(quorum_, to, sent));
+  const auto watch = [this, to, id, limit](this const auto& self, time_point since) -> void {
+    const auto deadline = std::min(limit, silence_deadline(quorum_, to, since));
     if (shard_.now.steady >= deadline) return on_response(to, id, {});
-    pending_[to].at(id).timeout = shard_.timers.schedule(deadline, self);
+    pending_[to].at(id).timeout = shard_.timers.schedule(deadline, [self, &now = shard_.now.steady, since, deadline] {
+      self(now - deadline > own_pause_min ? now : since);
+    });
   };
   pending_[to][id].done = std::move(done);
-  watch();
+  watch(sent);
   if (!can_send) return;
   auto message = quorum_.message_to(to);
   message.call_id = id.value();

@@ -17,3 +17,4 @@ fields
   fast_failover_version: int64 tag 4
   fast_failover_enabled: boolean tag 5
   fast_failover_excluded_topics: [uuid] tag 6
+  incomplete_topics: [uuid] tag 7

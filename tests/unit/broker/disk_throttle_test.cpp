@@ -93,7 +93,8 @@ TEST_F(log_moves, a_moved_log_writes_through_its_new_path) {
 
 class follower_disk_throttle : public replication_test {
  protected:
-  follower_disk_throttle() : replication_test({"replica.fetch.max.bytes=100"}) {}
+  follower_disk_throttle()
+      : replication_test({"replica.fetch.max.bytes=100", "jackdaw.slow.follower.timeout.ms=3000"}) {}
 
   void SetUp() override {
     start_all();

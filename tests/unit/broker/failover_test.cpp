@@ -153,6 +153,7 @@ TEST_P(failover, voter_that_was_rolled_back_blocks_the_new_metadata_format) {
 TEST_P(failover, repeated_shutdown_heartbeats_do_not_restart_the_walk) {
   ASSERT_NO_FATAL_FAILURE(start_all());
   ASSERT_NO_FATAL_FAILURE(create("t", 12));
+  cluster.run_for(seconds(1));  // the brokers complete their registrations, which also starts walks
   const auto lead = *controller();
   const auto stopping = other_than(lead);
   auto& member = *cluster.state(lead).metadata;

@@ -10,8 +10,8 @@ using std::chrono::seconds;
 // Broker 1 is the preferred replica, and has lost its first segment.
 class incomplete_replicas : public damaged_replicas {
  protected:
-  void lose_segment(const std::string& min_isr) {
-    ASSERT_NO_FATAL_FAILURE(begin(1, {{"min.insync.replicas", min_isr}}));
+  void lose_segment() {
+    ASSERT_NO_FATAL_FAILURE(begin());
     write(n1, "a");
     ASSERT_TRUE(log_at(n1).roll(cluster.wall_clock(n1)));
     write(n1, "b");
@@ -39,47 +39,24 @@ class incomplete_replicas : public damaged_replicas {
   }
 };
 
-TEST_P(incomplete_replicas, are_not_elected_until_they_are_repaired) {
-  ASSERT_NO_FATAL_FAILURE(lose_segment("1"));
+TEST_P(incomplete_replicas, stay_in_sync_but_are_not_elected_until_they_are_repaired) {
+  ASSERT_NO_FATAL_FAILURE(lose_segment());
   EXPECT_EQ(elect_preferred(), error_code::preferred_leader_not_available);
   stop(n1);
   cluster.start(n1);
-  EXPECT_FALSE(cluster.run_until([this] { return state_at(n2)->isr.contains(n1); }, seconds(60)));
+  EXPECT_FALSE(cluster.run_until([this] { return leads(n1); }, std::chrono::minutes(6)));
+  EXPECT_TRUE(is_whole());
   cluster.disk(n1).set_fault_hook({});
-  ASSERT_TRUE(cluster.run_until([this] { return is_whole(); }));
-  EXPECT_EQ(elect_preferred(), error_code::none);
+  EXPECT_TRUE(cluster.run_until([this] { return leads(n1); }, std::chrono::minutes(10)));
   expect_equal();
 }
 
-TEST_P(incomplete_replicas, are_in_the_isr_while_it_needs_them) {
-  ASSERT_NO_FATAL_FAILURE(lose_segment("2"));
+TEST_P(incomplete_replicas, are_the_last_choice_in_a_failover) {
+  ASSERT_NO_FATAL_FAILURE(lose_segment());
+  stop(n2);
+  EXPECT_TRUE(leads(n3));
   stop(n3);
-  EXPECT_EQ(write_to_leader("c"), "2");
-  EXPECT_TRUE(has_isr(n2, {n1, n2}));
-  start(n3);
-  EXPECT_TRUE(has_isr(n2, {n2, n3}));
-}
-
-TEST_P(incomplete_replicas, decline_each_election_while_they_are_in_the_isr) {
-  ASSERT_NO_FATAL_FAILURE(lose_segment("3"));
-  for (int i = 0; i < 3; ++i) {
-    ASSERT_EQ(elect_preferred(), error_code::none);
-    EXPECT_FALSE(cluster.run_until([this] { return leads(n1); }, seconds(2)));
-    EXPECT_TRUE(is_whole());
-  }
-}
-
-TEST_P(incomplete_replicas, lead_if_no_other_replica_can) {
-  ASSERT_NO_FATAL_FAILURE(lose_segment("1"));
-  decide([](auto& s) {
-    s.replicas = broker_list{n1, n2};
-    s.isr = broker_list{n2};
-    s.leader = n2;
-    ++s.leader_epoch;
-  });
-  cluster.run_for(seconds(2));
-  kill(n2);
-  EXPECT_EQ(write_to_leader("c"), "2");
+  EXPECT_TRUE(leads(n1));
 }
 
 INSTANTIATE_TEST_SUITE_P(seeds, incomplete_replicas, ::testing::Range<std::uint64_t>(1, 1 + replication_seeds()));

@@ -102,7 +102,7 @@ class producer_ids_without_quorum : public forwarding {
 };
 
 TEST_F(producer_ids_without_quorum, a_restarted_broker_has_a_block_for_all_shards) {
-  ASSERT_NO_FATAL_FAILURE(make_topic("t"));
+  ASSERT_NO_FATAL_FAILURE(start_producers(1));
   cluster.shut_down(far);
   client.forget(far);
   cluster.start(far);
@@ -117,7 +117,8 @@ TEST_F(producer_ids_without_quorum, the_next_block_arrives_before_the_last_one_i
   start_producers(1000);
 }
 
-TEST_F(producer_ids_without_quorum, an_unused_cluster_allocates_none) {
+TEST_F(producer_ids_without_quorum, a_cluster_without_idempotent_producers_allocates_none) {
+  ASSERT_NO_FATAL_FAILURE(make_topic("t"));
   cluster.run_for(std::chrono::seconds(10));
   EXPECT_EQ(cluster.state(far).image->next_producer_id(), producer_id{0});
 }

@@ -59,7 +59,9 @@ TEST_F(groups_without_quorum, confirmation_expires_when_the_broker_becomes_isola
 TEST_F(groups_without_quorum, broker_rejects_heartbeats_if_another_broker_has_a_controller) {
   for (const auto id : voters) cluster.cut_between(home, id);
   wait_for_outage();
-  expect_heartbeats(error_code::not_coordinator, seconds(20));
+  expect_heartbeats(error_code::not_coordinator, seconds(1));
+  cluster.run_for(seconds(10));
+  EXPECT_NE(client.send<protocol::heartbeat_response>(home, 1, 4, classic)->closed, "") << "it has fenced itself";
 }
 
 TEST_F(groups_without_quorum, refused_connections_alone_are_trusted_for_a_limited_time) {

@@ -1,5 +1,4 @@
 // One node is running but useless. Node N leads partition N - 1.
-#include "jackdaw/protocol/messages/add_offsets_to_txn.hpp"
 #include "jackdaw/protocol/messages/api_versions.hpp"
 #include "jackdaw/protocol/messages/metadata.hpp"
 #include "replication_fixture.hpp"
@@ -16,8 +15,10 @@ class slow_broker : public replication_test {
   void SetUp() override {
     ASSERT_NO_FATAL_FAILURE(start_all());
     make_topic(3);
-    elect(n2, 1);
-    elect(n3, 2);
+    for (const auto& replicas : {broker_list{n2, n3, n1}, broker_list{n3, n1, n2}}) {
+      decide([replicas](auto& s) { s.replicas = replicas; }, led_by(replicas[0]));
+      elect(replicas[0], led_by(replicas[0]));
+    }
     cluster.run_for(1s);
     for (const auto id : cluster.ids()) ASSERT_TRUE(is_acknowledged(send_to(id), 1s));
     active = controller().value_or(n1);
@@ -30,10 +31,14 @@ class slow_broker : public replication_test {
     return cluster.run_until([&] { return response->arrived; }, within) &&
            row_of(response).error_code == error_code::none;
   }
-  bool is_listed(broker_id id, broker_id by) {
+  bool is_listed(broker_id id, broker_id by) { return !host_of(id, by).empty(); }
+  std::string host_of(broker_id id, broker_id by) {
     const auto response = client.send<protocol::metadata_response>(by, 0, 12, protocol::metadata_request{});
     EXPECT_TRUE(cluster.run_until([&] { return response->arrived; }));
-    return std::ranges::any_of(response->body.brokers, [id](const auto& b) { return b.node_id == id; });
+    for (const auto& b : response->body.brokers) {
+      if (b.node_id == id) return std::string(b.host);
+    }
+    return {};
   }
   // Pauses `other`, while the two healthy brokers have writes.
   void exclude_other() {
@@ -43,9 +48,9 @@ class slow_broker : public replication_test {
     ASSERT_TRUE(is_acknowledged(first, 200ms));
     cluster.run_for(300ms);
   }
-  void introduce(cluster_client& c, broker_id to, std::uint32_t shard) {
+  void introduce(cluster_client& c, broker_id to, std::uint32_t shard, std::string_view software = "librdkafka") {
     protocol::api_versions_request request;
-    request.client_software_name = "librdkafka";
+    request.client_software_name = software;
     request.client_software_version = "2";
     c.send<protocol::api_versions_response>(to, shard, 3, request);
     cluster.run_for(10ms);
@@ -123,6 +128,8 @@ TEST_P(slow_broker, stops_leading_if_only_its_peers_have_a_controller) {
 
 TEST_P(slow_broker, its_clients_are_released_by_the_healthy_brokers_in_turn) {
   cluster_client unacknowledged(cluster);
+  cluster_client java(cluster);
+  introduce(java, active, 0, "apache-kafka-java");
   for (const auto id : {active, third}) introduce(client, id, 0);
   introduce(unacknowledged, active, 0);
   protocol::produce_request without_acks;
@@ -134,16 +141,13 @@ TEST_P(slow_broker, its_clients_are_released_by_the_healthy_brokers_in_turn) {
   EXPECT_EQ(cluster.closed_when_idle, 2U);
 }
 
-TEST_P(slow_broker, a_transaction_that_waits_for_it_as_coordinator_is_woken) {
+TEST_P(slow_broker, has_an_invalid_address_for_librdkafka_until_a_session_timeout_after_its_fencing) {
+  introduce(client, third, 0);
   ASSERT_NO_FATAL_FAILURE(exclude_other());
-  cluster.run_for(2s);
-  cluster_client producer(cluster);
-  introduce(producer, active, 0);
-  producer.send<protocol::add_offsets_to_txn_response>(active, 0, 3, protocol::add_offsets_to_txn_request{});
-  cluster.run_for(1s);
-  EXPECT_EQ(cluster.closed_when_idle, 0U);
-  cluster.run_for(1s);
-  EXPECT_EQ(cluster.closed_when_idle, 1U);
+  cluster.run_for(15s);
+  EXPECT_EQ(host_of(other, third), "broker-not-responding.invalid");
+  cluster.run_for(5s);
+  EXPECT_EQ(host_of(other, third), "");
 }
 
 TEST_P(slow_broker, a_controller_without_a_witness_leaves_an_unreachable_broker_alone) {

@@ -74,13 +74,15 @@ TEST_F(excluded_broker, is_omitted_only_if_it_does_not_respond) {
   update({b1, b4});
   EXPECT_TRUE(registration_of(b1).is_omitted());
   EXPECT_FALSE(registration_of(b4).is_omitted());
+  update();
+  EXPECT_FALSE(registration_of(b1).is_omitted());
 }
 
 TEST_F(excluded_broker, is_readmitted_when_the_reports_end) {
   report(b1, {b2, b3});
   update({b1});
   reports_.expire(time_point{slow_follower_reports::lifetime});
-  update({}, false);
+  update({b1}, false);
   EXPECT_TRUE(registration_of(b1).is_excluded());
   update();
   EXPECT_FALSE(registration_of(b1).is_excluded());

@@ -75,8 +75,9 @@ TEST_F(slow_follower_rule, needs_another_follower_for_comparison) {
 
 TEST_F(slow_follower_rule, allows_for_the_round_trip_of_a_distant_follower) {
   rule.forget(suspect, now);
-  run(1min, {acks(healthy, 2ms), acks(suspect, 300ms)});
-  run(1min, {acks(healthy, 2ms), acks(suspect, 600ms)});
+  run_silent(2s, {acks(healthy, 2ms)});
+  run(1min, {acks(healthy, 2ms), acks(suspect, 100ms)});
+  run_silent(3s, {acks(healthy, 2ms)});  // a large batch
   EXPECT_TRUE(rule.slow().empty());
 }
 
@@ -103,6 +104,14 @@ TEST_F(slow_follower_rule, doubles_the_probation_after_a_relapse) {
   }
 }
 
+TEST_F(slow_follower_rule, an_idle_period_is_no_evidence_of_recovery) {
+  run_silent(2s, {acks(healthy, 2ms)});
+  run(5min, {});
+  EXPECT_TRUE(is_slow());
+  run(1min, {});
+  EXPECT_TRUE(rule.slow().empty());
+}
+
 // ---- the ISR
 
 std::optional<std::vector<broker_id>> proposal(const std::vector<broker_id>& isr, std::int32_t min_isr,
@@ -126,6 +135,18 @@ TEST(slow_follower_isr, loses_it_once_another_follower_is_ahead) {
 TEST(slow_follower_isr, keeps_the_minimum_and_two_replicas) {
   EXPECT_EQ(proposal({leader, healthy, suspect}, 3), std::nullopt);
   EXPECT_EQ(proposal({leader}, 1, offset{6}), (std::vector{leader, suspect}));
+}
+
+TEST(slow_follower_isr, does_not_count_a_replica_that_the_same_change_removes) {
+  constexpr broker_id added{4};
+  const time_point now{1h};
+  const std::vector replicas{leader, added, suspect, healthy};
+  const std::vector isr{leader, suspect, healthy};
+  partition_leader l({leader, leader_epoch{0}, 0, replicas, isr, offset{5}, offset{5}, no_offset, 1}, {3, 30s}, now);
+  l.reassigning(std::vector{added}, std::vector{healthy});
+  l.appended(offset{6}, now);
+  for (const auto id : {added, healthy}) l.fetched(id, offset{6}, now);
+  EXPECT_EQ(l.propose_isr(now, false, std::vector{suspect}).value_or(isr_proposal{}).isr, replicas);
 }
 
 }  // namespace

@@ -34,6 +34,10 @@ bool may_create(const request& r, std::string_view topic) {
          authorize(r, acl_operation::create, resource_type::topic, topic);
 }
 
+// librdkafka's transactions hang if it drops their group coordinator. It treats a broker whose name does not resolve
+// (RFC 6761) as one that has crashed.
+constexpr std::string_view unresponsive_host = "broker-not-responding.invalid";
+
 class metadata_answer {
  public:
   metadata_answer(const request& r, const metadata_request& asked, std::string_view listener)
@@ -99,10 +103,11 @@ class metadata_answer {
   void add_brokers(const shard_state& shard) {
     for (const auto& [id, b] : image_->brokers()) {
       const auto* endpoint = shard.is_named(*b) ? endpoint_of(*b, listener_) : nullptr;
-      if (endpoint == nullptr) continue;
+      const bool is_omitted = b->is_omitted() && (b->fenced || id != shard.node_id());
+      if (endpoint == nullptr || (is_omitted && !is_librdkafka(*r_.client()))) continue;
       auto& row = message_.brokers.emplace_back();
       row.node_id = id;
-      row.host = endpoint->host;
+      row.host = is_omitted ? unresponsive_host : std::string_view(endpoint->host);
       row.port = endpoint->port;
       row.rack = b->rack;
     }

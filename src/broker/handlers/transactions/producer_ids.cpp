@@ -124,9 +124,10 @@ void take_producer_id(shard_state& shard, unique_function<void(std::optional<pro
 }
 
 void prefetch_producer_ids(shard_state& shard) {
-  // An unused cluster allocates no IDs, so that a cluster link can skip all those of its source.
-  const bool is_unused = shard.image->next_producer_id() == producer_id{0} && shard.image->names().empty();
-  if (!is_unused && !shard.forwarding->has_stopped() && begin_prefetch(shard)) shard.tasks.spawn(prefetch_block(shard));
+  // A cluster without idempotent producers allocates no IDs, so that a cluster link can skip all those of its source.
+  if (shard.image->next_producer_id() == producer_id{0} || shard.forwarding->has_stopped()) return;
+  if (!shard.config().is_broker && !shard.controller.is_here) return;
+  if (begin_prefetch(shard)) shard.tasks.spawn(prefetch_block(shard));
 }
 
 }  // namespace jackdaw::broker

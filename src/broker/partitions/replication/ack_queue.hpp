@@ -31,6 +31,7 @@ class ack_queue {
 
   bool is_empty() const noexcept { return waiting_.empty(); }
   std::size_t size() const noexcept { return waiting_.size(); }
+  const waiter& front() const noexcept { return waiting_.front(); }
 
   // As a rule `w` goes behind all others. A duplicate batch waits for the same offset as its original, so it goes
   // before later batches.

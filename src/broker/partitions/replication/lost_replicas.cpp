@@ -5,10 +5,8 @@
 #include <algorithm>
 
 #include "context/node_pools.hpp"
-#include "jackdaw/controller/replication_defaults.hpp"
 #include "jackdaw/metadata/older_programs.hpp"
 #include "jackdaw/metadata/replica_places.hpp"
-#include "partitions/topic_settings.hpp"
 
 namespace jackdaw::broker {
 
@@ -121,15 +119,6 @@ void lost_replicas::lost_while_closed(partition& p, bool is_certain) {
                                                                       : "The partition has no other replica"));
 }
 
-// Only that prevents a preferred leader election. The ISR keeps its minimum, and a replica for a failover.
-bool lost_replicas::must_stay_out_of_isr(const partition& p, const metadata::partition_state& state) const {
-  const auto self = shard_.node_id();
-  if (!p.health().is_incomplete() || state.replicas[0] != self || state.leader == self) return false;
-  const auto layers = layers_for_topic(*shard_.image, shard_.config(), p.name().topic);
-  const auto minimum = controller::required_isr(state, controller::min_isr_setting(*shard_.image, layers));
-  return state.isr.size() - (state.isr.contains(self) ? 1 : 0) >= std::max<std::size_t>(minimum, 2);
-}
-
 void lost_replicas::follow(partition& p, const metadata::partition_state& state) {
   const auto self = shard_.node_id();
   const bool has_other_leader = state.leader != broker_id{} && state.leader != self;
@@ -142,8 +131,6 @@ void lost_replicas::follow(partition& p, const metadata::partition_state& state)
   // heard.
   const bool is_heard = state.lost_replicas.contains(self) ||
                         (!state.isr.contains(self) && !metadata::all_know_lost_replicas(*shard_.image));
-  const bool stays_out = must_stay_out_of_isr(p, state);
-  if (stays_out && !p.health().has_unreported_fault()) static_cast<void>(give_up(p.key()));
   if (!is_heard) return;
   // A replica that was away, or took no writes, is lost in the state already, and still eligible.
   if (p.health().has_unreported_loss() && metadata::all_know_directories(*shard_.image) &&
@@ -151,7 +138,7 @@ void lost_replicas::follow(partition& p, const metadata::partition_state& state)
     return events_.replica_in(p.key(), metadata::damaged_directory);
   p.report(health_event::report_recorded);  // the controller knows: this replica may lead if it decides so
   // While there is no leader, a replica that can only be read is better than none.
-  const bool can_serve = (!p.health().is_unwritable() && !stays_out) || state.leader == broker_id{};
+  const bool can_serve = !p.health().is_unwritable() || state.leader == broker_id{};
   if (!p.log().needs_repair() && can_serve) events_.replica_in(p.key(), shard_.storage().directory_id(p.directory()));
 }
 

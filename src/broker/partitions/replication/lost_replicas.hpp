@@ -4,7 +4,6 @@
 //   in a failed directory   until the next start, and then until the directory is back or isn't among log.dirs any more
 //   with a damaged log      the log lost records, or can't be written to: once the controller knows, and the log can be
 //                           used, it is a replica like any other, that has to catch up
-//   with an incomplete log  the preferred replica, until it is repaired or the ISR needs it. It continues to fetch
 //
 // The cluster's state answers (partition_state::lost_replicas): a replica that is lost there and can be used here is
 // reported back.
@@ -64,14 +63,20 @@ class lost_replicas {
 
   bool is_anybody_else_in_sync(const metadata::partition_state& state) const;
 
+  // An incomplete replica is not lost: it stays in the ISR, and is only the last choice in elections.
+  void set_incomplete(const partition_key& key, bool is_incomplete) {
+    const bool has_changed = is_incomplete ? incomplete_.insert(key).second : incomplete_.erase(key) != 0;
+    if (has_changed) events_.completeness_changed(key.topic_id, is_incomplete);
+  }
+
  private:
   bool give_up(const partition_key& key);
-  bool must_stay_out_of_isr(const partition& p, const metadata::partition_state& state) const;
   uuid named_by(const metadata::partition_state& state) const;
   bool has_its_directory(const partition_key& key, const metadata::partition_state& state) const;
 
   shard_context& shard_;
   partition_events& events_;
+  std::set<partition_key> incomplete_;
   std::unordered_set<partition_key, partition_key_hash> gone_;
 };
 

@@ -139,9 +139,6 @@ void partition_roles::lead_on(partition& p, const metadata::topic& topic, const 
   if (is_settled) p.resolve_missing(missing_range::cause::discarded);
   if ((is_incomplete || is_outlived(shard_, p, state)) && lost_.lost_records(p)) return steps_.end(p);
   auto* l = p.as_leading();
-  // A lost replica may have just declined for the same reason, and would get the leadership back.
-  if (l == nullptr && p.health().is_incomplete() && state.lost_replicas.empty() && lost_.mark_unwritable(p))
-    return steps_.end(p);
   if (l == nullptr || p.epoch() != state.leader_epoch) {
     steps_.end(p);
     p.set_epoch(state.leader_epoch);
@@ -277,8 +274,6 @@ void partition_roles::settings_changed(partition& p, const metadata::topic& topi
   p.maintain([&](log::partition_log& log) { log.set_config(configs_.of_logs(topic)); });
   auto* l = p.as_leading();
   if (l != nullptr && l->core.settings_changed(configs_.of_leaders(topic))) progress_.moved(p);
-  if (p.health().is_incomplete())
-    lost_.follow(p, topic.partition(p.name().partition));  // the minimum ISR may be higher
 }
 
 void partition_roles::log_was_recovered(partition& p, offset intact_end, offset end) {
@@ -347,10 +342,10 @@ void partition_roles::check_latest_epoch(partition& p) {
               std::max(std::min(latest.start_offset, p.log().log_end_offset() - 1), p.log().local_log_start_offset()));
 }
 
-void partition_roles::set_incomplete(partition& p, bool is_incomplete) {
-  if (is_incomplete == p.health().is_incomplete()) return;
-  p.report(is_incomplete ? health_event::records_missing : health_event::records_resolved);
-  if (const auto* state = shard_.image->find_partition(p.topic_id(), p.name().partition)) lost_.follow(p, *state);
+void partition_roles::set_incomplete(const partition_key& key, bool is_incomplete) {
+  auto* p = table_.find(key);
+  if (p != nullptr) p->report(is_incomplete ? health_event::records_missing : health_event::records_resolved);
+  lost_.set_incomplete(key, is_incomplete);
 }
 
 bool partition_roles::resign_as_corrupt(partition& p) {
@@ -403,7 +398,7 @@ broker_id partition_roles::nearest_replica(const partition& p, const std::string
     const auto* b = shard_.image->find_broker(id);
     const auto end = l->core.follower_end(id);
     if (b == nullptr || b->fenced || b->rack != rack || !end || *end <= most || !l->core.is_in_sync(id)) continue;
-    if (l->core.follower_start(id) > from) continue;
+    if (l->core.follower_start(id) > from || b->is_excluded() || b->is_omitted()) continue;
     nearest = id;
     most = *end;
   }
@@ -445,7 +440,7 @@ void partition_roles::note_eligible(partition& p, leading& l) const {
 }
 
 // A follower is measured once it follows in this leader epoch, so that opening or truncating its log does not count.
-// Outside the ISR it may be catching up or throttled, so only a broker that has to prove itself is measured there.
+// Outside the ISR it may be catching up or throttled, so only a suspected broker is measured there.
 void partition_roles::measure_followers(partition& p, leading& l) {
   const auto* state = shard_.image->find_partition(p.topic_id(), p.name().partition);
   if (state == nullptr) return;
@@ -467,6 +462,8 @@ void partition_roles::propose_isr(partition& p) {
     note_eligible(p, *l);
     measure_followers(p, *l);
   }
+  if (const auto* state = avoided_.empty() ? nullptr : shard_.image->find_partition(p.topic_id(), p.name().partition))
+    l->core.reassigning(state->adding_replicas.all(), state->removing_replicas.all());
   if (const auto wanted = l->core.propose_isr(shard_.now.steady, l->is_recovering, avoided_))
     proposer_(p.key(), p.epoch(), *wanted);
   wait_for_lag(p);

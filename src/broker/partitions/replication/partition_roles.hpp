@@ -86,7 +86,7 @@ class partition_roles {
   // partition's is corrupt. It would hide every later divergence.
   void check_latest_epoch(partition& p);
   // Whether the log lacks records that another replica can serve. It is then not elected if that can be avoided.
-  void set_incomplete(partition& p, bool is_incomplete);
+  void set_incomplete(const partition_key& key, bool is_incomplete);
   // False unless this replica leads, and another one is in sync.
   bool resign_as_corrupt(partition& p);
   // The log's disk takes no writes: until it does again other replicas lead and are in sync instead, if there are any.

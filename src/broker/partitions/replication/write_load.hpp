@@ -12,7 +12,7 @@ namespace jackdaw::broker {
 
 class write_load {
  public:
-  // No healthy disk or network is saturated below this rate.
+  // Well below the rate at which a healthy disk or local network is saturated.
   static constexpr double high_bytes_per_second = 8 << 20;
 
   bool is_high(const shard_monitor& monitor, time_point now) noexcept {

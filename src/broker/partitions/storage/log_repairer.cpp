@@ -253,7 +253,7 @@ task<> log_repairer::run(partition_key key) {
     const auto& state = state_of(*p);
     const offset diverged_at = find_divergence(*p);
     if (state.to_scan.empty()) publish(*p, state);
-    roles_.set_incomplete(*p, is_incomplete(*p, state));
+    roles_.set_incomplete(key, is_incomplete(*p, state));
     const bool has_producers = !p->log().is_truncating() && log::first_unreplayed(p->log()) == no_offset;
     const bool has_records = state.to_scan.empty() && state.segments.empty() && !log::has_lost_start(p->log());
     if (has_records && diverged_at == no_offset && has_producers) break;
@@ -271,6 +271,7 @@ task<> log_repairer::run(partition_key key) {
     co_await pause(shard_, retries.next());
   }
   logs_.erase(key);
+  if (!is_closed_) roles_.set_incomplete(key, false);
   if (auto* p = is_closed_ ? nullptr : table_.find(key)) rewriter_.resume_move(*p);
 }
 
