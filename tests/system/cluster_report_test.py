@@ -148,7 +148,7 @@ class NodesDown(ReportTest):
             cluster.ask(lambda client: len(client.metadata()[0]) == 2 or None, [node])
         self.options = ['-b', cluster.servers()]
         files = self.report('--timeout', '18s')
-        self.assertIn('Broker 1 is down', files['findings.json'])
+        self.assertIn('Broker 1 is not responding', files['findings.json'])
         self.assertIn('leader', [row['role'] for row in json.loads(files['quorum.json'])])
         self.assertIn('configs/broker-3.json', files)
 
