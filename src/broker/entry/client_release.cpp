@@ -22,9 +22,9 @@ std::optional<duration> release_delay(const metadata::image& image, broker_id se
   return std::nullopt;
 }
 
-// Other clients keep waiting after a refresh, and a Java producer then stalls its healthy partitions too.
+// A refresh does not reliably release other clients, and can stall their healthy partitions too.
 bool may_close(const connection& c) {
-  const bool is_released = is_librdkafka(c) || c.software_name == "kgo" || c.software_name == "sarama";
+  const bool is_released = is_librdkafka(c) || c.software_name == "kgo";
   return is_released && !c.must_stay_open;
 }
 

@@ -102,8 +102,10 @@ void forwarding::pass_on(request_ptr r, const api_entry& entry) {
   const number n = ++last_;
   // `has_handed_over_` is set sooner than the image here says that this broker leaves.
   const auto self = shard_.node_id();
-  const bool is_redirected = is_for_named_coordinator(*r, entry) &&
-                             (has_handed_over_ || is_leaving(*shard_.image, self) || is_excluded(*shard_.image, self));
+  // An excluded broker still forwards other requests, because KafkaJS cannot recover a transaction that is redirected.
+  const bool moves_group = is_group_heartbeat(entry.key) && is_excluded(*shard_.image, self);
+  const bool is_redirected =
+      is_for_named_coordinator(*r, entry) && (has_handed_over_ || is_leaving(*shard_.image, self) || moves_group);
   note_transaction(*r, entry.key, is_redirected);
   if (is_redirected) {
     if (entry.key == protocol::api_key::join_group) withdraw_join(shard_, *r);

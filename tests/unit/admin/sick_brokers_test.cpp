@@ -37,22 +37,22 @@ TEST_F(sick_broker, exclusion_has_its_reporters_and_delays) {
   sick_.slow = {{b1, b3, 1200, 4, 3000}, {b2, b3, 1300, 5, 3000}};
   EXPECT_EQ(problem_names(), "broker_excluded");
   EXPECT_THAT(first_problem(),
-              testing::StartsWith("Broker 3 is excluded and not responding: brokers 1 and 2 reported"));
-  EXPECT_THAT(first_problem(), testing::HasSubstr("broker 2 waited up to 1300 ms for broker 3 and 5 ms"));
+              ::testing::StartsWith("Broker 3 is excluded and not responding: brokers 1 and 2 reported"));
+  EXPECT_THAT(first_problem(), ::testing::HasSubstr("broker 2 waited up to 1300 ms for broker 3 and 5 ms"));
 }
 
 TEST_F(sick_broker, mutual_reports_are_one_network_problem) {
   sick_.slow = {{b1, b3, 1200, 4, 0}};
-  EXPECT_THAT(first_problem(), testing::StartsWith("Broker 3 is a slow follower of broker 1"));
+  EXPECT_THAT(first_problem(), ::testing::StartsWith("Broker 3 is a slow follower of broker 1"));
   sick_.slow.push_back({b3, b1, 1100, 4, 0});
   EXPECT_EQ(problem_names(), "network_slow");
-  EXPECT_THAT(first_problem(), testing::HasSubstr("between brokers 1 and 3"));
+  EXPECT_THAT(first_problem(), ::testing::HasSubstr("between brokers 1 and 3"));
 }
 
 TEST_F(sick_broker, waiting_writes_are_reported_without_any_removal) {
   sick_.awaited = {{b1, b3, 4, 2300}, {b3, b3, 1, 1500}, {b2, b2, 0, 1000}};
   EXPECT_EQ(problem_names(), "writes_waiting writes_waiting");
-  EXPECT_THAT(first_problem(), testing::HasSubstr("for broker 2: one of its shards has been stalled"));
+  EXPECT_THAT(first_problem(), ::testing::HasSubstr("for broker 2: one of its shards has been stalled"));
   EXPECT_EQ(
       sick_broker_problems(sick_)[1].found.why,
       "up to 2300 ms in 4 partitions led by broker 1; up to 1500 ms for its own fsync in 1 partition that it leads");
@@ -71,10 +71,10 @@ TEST_F(sick_broker, own_view_blames_no_healthy_broker) {
 TEST_F(sick_broker, exclusion_explains_its_partitions) {
   sick_.excluded[b3] = {b1, b2};
   const auto removed = explained({"t", partition_id{0}, b1, {b3, b1, b2}, {b1, b2}, {}}, {b1, b2, b3});
-  EXPECT_THAT(removed, testing::HasSubstr("under-replicated: broker 3 is excluded"));
+  EXPECT_THAT(removed, ::testing::HasSubstr("under-replicated: broker 3 is excluded"));
   const auto in_sync = explained({"t", partition_id{0}, b1, {b3, b1}, {b1, b3}, {}}, {b1, b2, b3});
-  EXPECT_THAT(in_sync, testing::HasSubstr("instead of 3, which is excluded"));
-  EXPECT_THAT(removed + in_sync, testing::Not(testing::HasSubstr("elect")));
+  EXPECT_THAT(in_sync, ::testing::HasSubstr("instead of 3, which is excluded"));
+  EXPECT_THAT(removed + in_sync, ::testing::Not(::testing::HasSubstr("elect")));
 }
 
 TEST_F(sick_broker, frozen_broker_is_not_down_and_keeps_its_disk) {
@@ -84,13 +84,13 @@ TEST_F(sick_broker, frozen_broker_is_not_down_and_keeps_its_disk) {
   // It can be unfenced between two responses.
   for (const auto& up : {std::set{b1, b2}, std::set{b1, b2, b3}}) {
     for (const auto& p : {replicated, single}) {
-      EXPECT_THAT(explained(p, up), testing::HasSubstr("broker 3 is not responding"));
-      EXPECT_THAT(explained(p, up), testing::Not(testing::ContainsRegex("down|disk")));
+      EXPECT_THAT(explained(p, up), ::testing::HasSubstr("broker 3 is not responding"));
+      EXPECT_THAT(explained(p, up), ::testing::Not(::testing::ContainsRegex("down|disk")));
     }
   }
   sick_ = {};
   sick_.stale = {b3};
-  EXPECT_THAT(explained(replicated, {b1, b2, b3}), testing::HasSubstr("broker 3 has stale metadata"));
+  EXPECT_THAT(explained(replicated, {b1, b2, b3}), ::testing::HasSubstr("broker 3 has stale metadata"));
 }
 
 TEST_F(sick_broker, has_one_finding_in_the_console) {

@@ -145,7 +145,7 @@ TEST_P(slow_broker, has_an_invalid_address_for_librdkafka_until_a_session_timeou
   introduce(client, third, 0);
   ASSERT_NO_FATAL_FAILURE(exclude_other());
   cluster.run_for(15s);
-  EXPECT_EQ(host_of(other, third), "broker-not-responding.invalid");
+  EXPECT_EQ(host_of(other, third), "0.0.0.0");
   cluster.run_for(5s);
   EXPECT_EQ(host_of(other, third), "");
 }

@@ -34,9 +34,9 @@ bool may_create(const request& r, std::string_view topic) {
          authorize(r, acl_operation::create, resource_type::topic, topic);
 }
 
-// librdkafka's transactions hang if it drops their group coordinator. It treats a broker whose name does not resolve
-// (RFC 6761) as one that has crashed.
-constexpr std::string_view unresponsive_host = "broker-not-responding.invalid";
+// librdkafka's transactions hang if it drops their group coordinator. With port 0, this address fails immediately and
+// without a DNS lookup, so librdkafka treats the broker as one that has crashed.
+constexpr std::string_view unresponsive_host = "0.0.0.0";
 
 class metadata_answer {
  public:
@@ -108,7 +108,7 @@ class metadata_answer {
       auto& row = message_.brokers.emplace_back();
       row.node_id = id;
       row.host = is_omitted ? unresponsive_host : std::string_view(endpoint->host);
-      row.port = endpoint->port;
+      row.port = is_omitted ? 0 : endpoint->port;
       row.rack = b->rack;
     }
   }
