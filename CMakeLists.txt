@@ -56,7 +56,7 @@ jackdaw_folder(broker events     LINKS jackdaw_broker_context jackdaw_controller
 jackdaw_folder(broker quorum     LINKS jackdaw_migration jackdaw_restore jackdaw_broker_events jackdaw_broker_context jackdaw_controller jackdaw_coordinator jackdaw_registry jackdaw_security jackdaw_log jackdaw_raft jackdaw_metadata jackdaw_protocol fmt::fmt
   protobuf::libprotobuf)
 jackdaw_folder(broker state      LINKS jackdaw_broker_quorum)
-jackdaw_folder(broker liveness   LINKS jackdaw_broker_quorum)
+jackdaw_folder(broker liveness   LINKS jackdaw_broker_quorum jackdaw_replica)
 jackdaw_folder(broker controller LINKS jackdaw_broker_state jackdaw_broker_liveness)
 jackdaw_folder(broker coordinator LINKS jackdaw_broker_controller)
 jackdaw_folder(broker member     LINKS jackdaw_broker_coordinator)

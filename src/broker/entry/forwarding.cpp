@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "context/calls.hpp"
+#include "dispatch.hpp"
 #include "envelope.hpp"
 #include "group_coordinators.hpp"
 #include "jackdaw/base/assert.hpp"
