@@ -24,8 +24,9 @@ bool leads_any_partition(const metadata::image& image, broker_id id) {
 
 }  // namespace
 
-bool slow_follower_reports::add(broker_id leader, broker_id follower, broker_epoch follower_epoch, time_point now) {
-  return leader != follower && reports_.insert_or_assign({follower, leader}, report{follower_epoch, now}).second;
+bool slow_follower_reports::add(const slow_follower_report& report, time_point now) {
+  return report.leader != report.follower &&
+         reports_.insert_or_assign({report.follower, report.leader}, received_report{report, now}).second;
 }
 
 void slow_follower_reports::expire(time_point now) {
@@ -38,7 +39,8 @@ std::vector<broker_id> slow_follower_reports::reporting_leaders(const metadata::
   for (auto at = reports_.lower_bound({broker.id, broker_id{}}); at != reports_.end(); ++at) {
     const auto [follower, leader] = at->first;
     if (follower != broker.id) break;
-    if (at->second.follower_epoch == broker.epoch && is_active(image, leader)) leaders.push_back(leader);
+    const bool counts = at->second.is_late || broker.is_excluded();
+    if (counts && at->second.follower_epoch == broker.epoch && is_active(image, leader)) leaders.push_back(leader);
   }
   return leaders;
 }

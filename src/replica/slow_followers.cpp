@@ -14,6 +14,8 @@ constexpr duration peak_half_life = std::chrono::seconds(3);
 constexpr duration busy_grace_max = std::chrono::seconds(5);
 // Another follower may have acknowledged the same records this long before a wait began.
 constexpr duration comparable_within = std::chrono::seconds(1);
+// Bridges the gaps between the stalls of a lossy link.
+constexpr duration late_for = std::chrono::seconds(1);
 
 }  // namespace
 
@@ -50,6 +52,12 @@ std::optional<duration> slow_followers::delay_of_others(broker_id follower, time
   return std::max(own, peaks[peaks.size() / 2]);
 }
 
+// An acknowledgement can include an fsync, which the leader's own shows.
+duration slow_followers::round_trip(duration best) const {
+  const auto own = replicas_.find(leader_);
+  return own == replicas_.end() ? best : best - std::min(best, own->second.best.value_or(duration::zero()));
+}
+
 void slow_followers::evaluate(const ack_summary& summary, time_point at, duration timeout) {
   auto& state = replicas_[summary.replica];
   const auto excuse = [&state](time_point until) { state.excused_until = std::max(state.excused_until, until); };
@@ -59,7 +67,7 @@ void slow_followers::evaluate(const ack_summary& summary, time_point at, duratio
   if (wait <= delay_allowed) return;
   const auto others = delay_of_others(summary.replica, at - wait, at);
   if (!others || !state.best) return excuse(at);
-  const auto limit = delay_allowed + round_trips_allowed * *state.best + much_slower_factor * *others;
+  const auto limit = delay_allowed + round_trips_allowed * round_trip(*state.best) + much_slower_factor * *others;
   if (summary.fastest && *summary.fastest <= limit) return excuse(at);
   const auto start = std::max(at - wait, state.excused_until);
   if (at - start <= limit || at <= state.counted_until) return;
@@ -81,9 +89,8 @@ void slow_followers::evaluate(const ack_summary& summary, time_point at, duratio
 
 void slow_followers::end_probations(time_point now) {
   for (auto& [id, state] : replicas_) {
-    // Without writes, nothing shows that it has recovered.
-    const bool has_evidence = state.excused_until > state.late_at;
-    if (!state.verdict || now < state.late_at + (has_evidence ? state.probation : probation_max)) continue;
+    // Also without writes: a replica that has every record must be electable, and a relapse lengthens the probation.
+    if (!state.verdict || now < state.late_at + state.probation) continue;
     state.verdict.reset();
     state.recovered_at = now;
   }
@@ -100,6 +107,10 @@ std::vector<slow_followers::evidence> slow_followers::slow() const {
     if (state.verdict) out.push_back(*state.verdict);
   }
   return out;
+}
+
+bool slow_followers::is_late(broker_id follower, time_point now) const {
+  return now < replicas_.at(follower).late_at + late_for;
 }
 
 }  // namespace jackdaw::replica

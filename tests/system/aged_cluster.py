@@ -57,7 +57,7 @@ TIMERS = ('log.cleaner.backoff.ms=50', 'log.retention.check.interval.ms=50', 'lo
 SETTINGS = (*links.SETTINGS, *tiered.SETTINGS, *TIMERS, 'jackdaw.log.remote.backup=none', 'group.initial.rebalance.delay.ms=100',
             'jackdaw.remote.storage.snapshot.interval.ms=200')
 EMPTY_TAILS = 'empty-tail', 'open-transaction', 'tiered-empty-tail'
-FIXTURE_PRODUCER_IDS = 4000   # Kafka has issued the IDs below this
+FIXTURE_PRODUCER_IDS = 7000   # Kafka has issued 4000 IDs, and each broker requests a block ahead
 
 
 def in_parallel(tasks: Iterable[Callable[[], object]]) -> None:

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """`cluster explain`, the console, the events and the metrics report a frozen broker, and do not wait for it."""
 import json
+import os
 import signal
 import subprocess
 import time
@@ -28,6 +29,8 @@ class FrozenBroker(unittest.TestCase):
     def freeze(self, node):
         self.cluster.signal(node, signal.SIGSTOP)
         self.addCleanup(self.cluster.signal, node, signal.SIGCONT)
+        for process in self.cluster.processes(node):   # its threads can run on after kill() has returned
+            os.waitid(os.P_PID, process.process.pid, os.WSTOPPED)
         self.first = node
 
     def jackdaw(self, *arguments):

@@ -31,6 +31,7 @@ class GeneratedPassword(unittest.TestCase):
                 # The node first confirms the voter's identity with ApiVersions.
                 response = request[4:8] + struct.pack('>hBhhhBiB', 0, 2, API_VERSIONS, 0, 5, 0, 0, 0)
                 peer.sendall(struct.pack('>i', len(response)) + response)
+                incoming.read(int.from_bytes(incoming.read(4), 'big'))   # its first ping
                 frame = incoming.read(int.from_bytes(incoming.read(4), 'big'))
         for node in (2, 3):
             self.cluster.nodes[node].launch()

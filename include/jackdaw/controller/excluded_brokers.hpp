@@ -15,25 +15,32 @@
 
 namespace jackdaw::controller {
 
+struct slow_follower_report {
+  broker_id leader;
+  broker_id follower;
+  broker_epoch follower_epoch;
+  bool is_late = true;  // false if the follower is only on probation
+};
+
 // Leaders repeat a report while it holds, so one that ends just expires.
 class slow_follower_reports {
  public:
   static constexpr duration lifetime = std::chrono::seconds(3);
 
   // False if it repeats a report.
-  bool add(broker_id leader, broker_id follower, broker_epoch follower_epoch, time_point now);
+  bool add(const slow_follower_report& report, time_point now);
   void expire(time_point now);
   bool empty() const noexcept { return reports_.empty(); }
-  // The serving brokers that report this registration.
+  // The serving brokers that report this registration. A probation keeps an exclusion but starts none, because two
+  // links that fail one after the other say nothing about the broker.
   std::vector<broker_id> reporting_leaders(const metadata::image& image,
                                            const metadata::broker_registered& broker) const;
 
  private:
-  struct report {
-    broker_epoch follower_epoch;
+  struct received_report : slow_follower_report {
     time_point received;
   };
-  std::map<std::pair<broker_id, broker_id>, report> reports_;  // by follower and leader
+  std::map<std::pair<broker_id, broker_id>, received_report> reports_;  // by follower and leader
 };
 
 // Whether every broker that serves can report its write rate and honor an exclusion.

@@ -57,6 +57,8 @@ class slow_followers {
 
   // In ascending order of IDs.
   std::vector<evidence> slow() const;
+  // Whether one of these is still late, and not only on probation.
+  bool is_late(broker_id follower, time_point now) const;
 
  private:
   struct replica_state {
@@ -76,6 +78,7 @@ class slow_followers {
   };
 
   std::optional<duration> delay_of_others(broker_id follower, time_point since, time_point now) const;
+  duration round_trip(duration best) const;
   void evaluate(const ack_summary& summary, time_point at, duration timeout);
 
   broker_id leader_;

@@ -59,6 +59,7 @@ struct connection {
   relay_order relays{};
   time_point disk_throttled_until{};  // the delays of pipelined Produce requests add up here
   time_point opened{};
+  time_point metadata_requested{};
 };
 
 }  // namespace jackdaw::broker

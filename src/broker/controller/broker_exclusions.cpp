@@ -27,8 +27,8 @@ broker_exclusions::broker_exclusions(shard_context& control_shard, quorum& q, co
   check_after(duration::zero());
 }
 
-void broker_exclusions::on_report(broker_id leader, broker_id follower, broker_epoch follower_epoch) {
-  if (reports_.add(leader, follower, follower_epoch, shard_.now.steady)) check_after(duration::zero());
+void broker_exclusions::on_report(const controller::slow_follower_report& report) {
+  if (reports_.add(report, shard_.now.steady)) check_after(duration::zero());
 }
 
 void broker_exclusions::applied() {

@@ -16,7 +16,7 @@ class broker_exclusions {
   // All arguments outlive this.
   broker_exclusions(shard_context& control_shard, quorum& q, const cluster_state& state, active_controller& controller);
 
-  void on_report(broker_id leader, broker_id follower, broker_epoch follower_epoch);
+  void on_report(const controller::slow_follower_report& report);
   // More entries are applied.
   void applied();
 

@@ -22,6 +22,12 @@ std::optional<duration> release_delay(const metadata::image& image, broker_id se
   return std::nullopt;
 }
 
+// Includes the clients that are built on it.
+bool is_librdkafka(const connection& c) {
+  const auto names_it = [](const std::string& text) { return text.find("rdkafka") != std::string::npos; };
+  return names_it(c.software_name) || names_it(c.software_version) || c.software_name.starts_with("confluent-kafka-");
+}
+
 // A refresh does not reliably release other clients, and can stall their healthy partitions too.
 bool may_close(const connection& c) {
   const bool is_released = is_librdkafka(c) || c.software_name == "kgo";
@@ -30,9 +36,10 @@ bool may_close(const connection& c) {
 
 }  // namespace
 
-bool is_librdkafka(const connection& c) {
-  const auto names_it = [](const std::string& text) { return text.find("rdkafka") != std::string::npos; };
-  return names_it(c.software_name) || names_it(c.software_version) || c.software_name.starts_with("confluent-kafka-");
+// A consumer must drop the broker instead, or it keeps waiting for a coordinator there.
+bool needs_placeholder_address(const connection& c) {
+  const bool has_fetched = !c.sessions.empty() || c.unlisted_session != 0;
+  return is_librdkafka(c) && !has_fetched;
 }
 
 bool survives_reconnect(protocol::api_key key) noexcept {
@@ -74,13 +81,13 @@ void client_release::apply(const metadata::delta& change) {
   if (const auto delay = release_delay(*change.after, shard_.node_id())) tasks_.spawn(close_connections(*delay));
 }
 
-// A later connection has already received the new metadata.
+// A client that has connected or requested metadata since the omission already knows of it.
 task<> client_release::close_connections(duration delay) {
   const auto omitted_at = shard_.now.steady;
   co_await pause(shard_, delay);
   std::vector<connection_id> ids;
   for (const auto& [id, c] : connections_) {
-    if (c.opened <= omitted_at && may_close(c)) ids.push_back(id);
+    if (std::max(c.opened, c.metadata_requested) <= omitted_at && may_close(c)) ids.push_back(id);
   }
   std::ranges::sort(ids);
   if (!ids.empty()) shard_.env.close_when_idle(std::move(ids));

@@ -13,8 +13,9 @@
 
 namespace jackdaw::broker {
 
-// Includes the clients that are built on it.
-bool is_librdkafka(const connection& c);
+// Whether Metadata must list an omitted broker with an invalid address. A transactional librdkafka producer hangs if it
+// drops its group coordinator.
+bool needs_placeholder_address(const connection& c);
 // Whether a client that has sent this request loses nothing with its connection. A share consumer would lose its
 // acquired records, and another consumer could look for its coordinator on the omitted broker.
 bool survives_reconnect(protocol::api_key key) noexcept;

@@ -35,7 +35,8 @@ void deliver_peer_message(shard_state& control_shard, const protocol::peer_messa
   if (m.i_reach != broker_id{}) liveness.silence().witness_reaches(m.i_reach);
   if (m.i_miss != broker_id{}) liveness.silence().witness_misses(m.i_miss);
   if (m.refusing_node != broker_id{}) liveness.crashes().on_report(m.refusing_node);
-  if (m.slow_follower != broker_id{}) liveness.on_slow_follower(m.from_id, m.slow_follower, m.slow_follower_epoch);
+  if (m.slow_follower != broker_id{})
+    liveness.on_slow_follower({m.from_id, m.slow_follower, m.slow_follower_epoch, m.slow_follower_is_late});
   if (m.call_id != 0) liveness.broker_calls().on_response(m.from_id, reverse_calls::call_id{m.call_id}, m.response);
 }
 

@@ -3,8 +3,6 @@
 #include <algorithm>
 #include <chrono>
 
-#include "jackdaw/controller/excluded_brokers.hpp"
-
 namespace jackdaw::broker {
 namespace {
 
@@ -77,12 +75,14 @@ void slow_follower_watch::report() {
   next_report_ = shard_.now.steady + slow_follower_report_interval;
   for (const broker_id id : published_) {
     const auto epoch = epochs_.at(id);
+    const bool is_late = rule_.is_late(id, shard_.now.steady);
     if (controller == shard_.node_id()) {
-      out_.on_slow_follower(controller, id, epoch);
+      out_.on_slow_follower({controller, id, epoch, is_late});
     } else if (controller != broker_id{}) {
       auto message = quorum_.message_to(controller);
       message.slow_follower = id;
       message.slow_follower_epoch = epoch;
+      message.slow_follower_is_late = is_late;
       quorum_.send(message);
     }
   }

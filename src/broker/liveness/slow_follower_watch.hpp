@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "context/shard_context.hpp"
+#include "jackdaw/controller/excluded_brokers.hpp"
 #include "jackdaw/replica/slow_followers.hpp"
 #include "quorum/quorum.hpp"
 
@@ -18,7 +19,7 @@ class slow_follower_watch {
    public:
     virtual void slow_followers_changed(const std::vector<broker_id>& followers) = 0;
     // For the active controller, if it is this node.
-    virtual void on_slow_follower(broker_id leader, broker_id follower, broker_epoch follower_epoch) = 0;
+    virtual void on_slow_follower(const controller::slow_follower_report& report) = 0;
 
    protected:
     ~listener() = default;

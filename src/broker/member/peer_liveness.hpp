@@ -52,8 +52,8 @@ class peer_liveness final : peer_silence::listener, slow_follower_watch::listene
   void peer_stopping(broker_id id, const uuid& incarnation);
   // This node may be partitioned from the voters, or no longer is.
   void cut_off(bool is_cut_off) override;
-  void on_slow_follower(broker_id leader, broker_id follower, broker_epoch follower_epoch) override {
-    if (roles_) roles_->exclusions.on_report(leader, follower, follower_epoch);
+  void on_slow_follower(const controller::slow_follower_report& report) override {
+    if (roles_) roles_->exclusions.on_report(report);
   }
 
   bool is_stopping() const { return stopping_.contains(shard_.node_id()); }

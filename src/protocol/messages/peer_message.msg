@@ -34,3 +34,4 @@ fields
   leader_port: uint16 tag 24
   slow_follower: int32 as broker_id = -1 tag 30
   slow_follower_epoch: int64 as broker_epoch = -1 tag 31
+  slow_follower_is_late: boolean tag 32

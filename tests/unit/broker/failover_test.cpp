@@ -109,7 +109,7 @@ TEST_P(failover, frozen_broker_is_omitted_from_metadata_when_its_session_expires
   ASSERT_NO_FATAL_FAILURE(start_all());
   const auto lead = *controller();
   const auto frozen = other_than(lead);
-  const auto is_listed = [&](broker_id at) { return cluster.state(at).is_named(*image(at).find_broker(frozen)); };
+  const auto is_listed = [&](broker_id at) { return !image(at).find_broker(frozen)->is_omitted(); };
   const auto is_fenced = [&] { return image(lead).find_broker(frozen)->fenced; };
   cluster.pause(frozen);
   cluster.run_for(seconds(2));

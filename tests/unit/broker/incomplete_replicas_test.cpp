@@ -57,6 +57,8 @@ TEST_P(incomplete_replicas, are_the_last_choice_in_a_failover) {
   EXPECT_TRUE(leads(n3));
   stop(n3);
   EXPECT_TRUE(leads(n1));
+  start(n3);
+  EXPECT_TRUE(cluster.run_until([this] { return leads(n3); }, seconds(30)));
 }
 
 INSTANTIATE_TEST_SUITE_P(seeds, incomplete_replicas, ::testing::Range<std::uint64_t>(1, 1 + replication_seeds()));

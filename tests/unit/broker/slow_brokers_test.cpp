@@ -141,6 +141,15 @@ TEST_P(slow_broker, its_clients_are_released_by_the_healthy_brokers_in_turn) {
   EXPECT_EQ(cluster.closed_when_idle, 2U);
 }
 
+TEST_P(slow_broker, a_client_that_knows_of_the_omission_is_not_disconnected) {
+  const auto second = std::max(active, third);
+  introduce(client, second, 0);
+  ASSERT_NO_FATAL_FAILURE(exclude_other());
+  EXPECT_EQ(host_of(other, second), "0.0.0.0");
+  cluster.run_for(5s);
+  EXPECT_EQ(cluster.closed_when_idle, 0U);
+}
+
 TEST_P(slow_broker, has_an_invalid_address_for_librdkafka_until_a_session_timeout_after_its_fencing) {
   introduce(client, third, 0);
   ASSERT_NO_FATAL_FAILURE(exclude_other());

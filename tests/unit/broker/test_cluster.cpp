@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "jackdaw/protocol/frames.hpp"
+#include "jackdaw/protocol/messages/api_versions.hpp"
 #include "jackdaw/protocol/messages/peer_message.hpp"
 #include "jackdaw/raft/wire.hpp"
 
@@ -110,6 +111,19 @@ std::shared_ptr<buffer> as_old_release(std::shared_ptr<buffer> frame) {
   const auto payload = raft::encode(*message);
   outer->payload = payload;
   return test_cluster::copy_of(protocol::encode_message(*outer, 0));
+}
+
+// A node's first request on a connection, by which its peer tells it from a client.
+std::shared_ptr<buffer> peer_introduction() {
+  protocol::api_versions_request request;
+  request.client_software_name = protocol::own_software_name;
+  request.client_software_version = "1";
+  protocol::request_header header;
+  header.api_version = 3;
+  const auto frame = protocol::encode_request_frame(std::move(header), request).value();
+  auto bytes = std::make_shared<buffer>(frame.size() - sizeof(std::int32_t));
+  std::copy(frame.begin() + sizeof(std::int32_t), frame.end(), bytes->data());
+  return bytes;
 }
 
 }  // namespace
@@ -278,6 +292,8 @@ void test_cluster::deliver_request(packet p) {
     const bool is_for_brokers = broker::is_for_brokers(p.lane) || s.state().config().controller_listeners.empty();
     const char* listener = is_for_brokers ? "PLAINTEXT" : "CONTROLLER";
     s.open_connection({connection, listener, "node" + std::to_string(p.from.node.value()) + ":1"}, now_of(to));
+    s.handle(
+        connection, peer_introduction(), [](const broker::reply&) {}, now_of(to));
   }
   auto frame = p.bytes;
   s.handle(

@@ -20,8 +20,8 @@ class excluded_broker : public ::testing::Test {
     known.fast_failover = std::move(policy);
     c_.apply(std::vector<metadata::record>{known});
   }
-  void report(broker_id follower, std::initializer_list<broker_id> leaders) {
-    for (const broker_id leader : leaders) reports_.add(leader, follower, c_.epoch_of(follower.value()), {});
+  void report(broker_id follower, std::initializer_list<broker_id> leaders, bool is_late = true) {
+    for (const broker_id leader : leaders) reports_.add({leader, follower, c_.epoch_of(follower.value()), is_late}, {});
     update();
   }
   void update(const std::set<broker_id>& unresponsive = {}, bool may_readmit = true) {
@@ -42,6 +42,15 @@ TEST_F(excluded_broker, needs_two_leaders) {
   EXPECT_EQ(registration_of(b1).excluded_by, (metadata::broker_list{b2, b3}));
   EXPECT_EQ(state_of("led"), "leader 2 isr 2,3");
   EXPECT_EQ(state_of("followed"), "leader 2 isr 2,3");
+}
+
+TEST_F(excluded_broker, a_probation_keeps_an_exclusion_but_starts_none) {
+  report(b1, {b2}, false);
+  report(b1, {b3});
+  EXPECT_EQ(state_of("led"), "leader 1 isr 1,2,3");
+  report(b1, {b2});
+  report(b1, {b2, b3}, false);
+  EXPECT_EQ(state_of("led"), "leader 2 isr 2,3");
 }
 
 TEST_F(excluded_broker, stays_where_the_isr_needs_it_and_leads_as_the_last_choice) {

@@ -81,6 +81,13 @@ TEST_F(slow_follower_rule, allows_for_the_round_trip_of_a_distant_follower) {
   EXPECT_TRUE(rule.slow().empty());
 }
 
+TEST_F(slow_follower_rule, does_not_take_a_normal_fsync_for_distance) {
+  rule.forget(suspect, now);
+  run(1min, {acks(leader, 30ms), acks(healthy, 32ms), acks(suspect, 32ms)});
+  run(2s, {acks(leader, 30ms), acks(healthy, 32ms), acks(suspect, 1s)});
+  EXPECT_TRUE(is_slow());
+}
+
 TEST_F(slow_follower_rule, ignores_one_stuck_partition) {
   run(10s, {acks(healthy, 2ms), {suspect, 2ms, 5s, 5s}});
   EXPECT_TRUE(rule.slow().empty());
@@ -104,11 +111,15 @@ TEST_F(slow_follower_rule, doubles_the_probation_after_a_relapse) {
   }
 }
 
-TEST_F(slow_follower_rule, an_idle_period_is_no_evidence_of_recovery) {
-  run_silent(2s, {acks(healthy, 2ms)});
-  run(5min, {});
-  EXPECT_TRUE(is_slow());
-  run(1min, {});
+TEST_F(slow_follower_rule, rare_slow_writes_stop_causing_changes_after_a_few_relapses) {
+  int removals = 0;
+  for (int i = 0; i < 100; ++i) {
+    removals += is_slow() ? 0 : 1;
+    run_silent(2s, {acks(healthy, 2ms)});
+    run(1min, {});
+  }
+  EXPECT_EQ(removals, 4);
+  run(20s, {});
   EXPECT_TRUE(rule.slow().empty());
 }
 

@@ -34,8 +34,7 @@ bool may_create(const request& r, std::string_view topic) {
          authorize(r, acl_operation::create, resource_type::topic, topic);
 }
 
-// librdkafka's transactions hang if it drops their group coordinator. With port 0, this address fails immediately and
-// without a DNS lookup, so librdkafka treats the broker as one that has crashed.
+// With port 0, this address fails immediately and without a DNS lookup, so librdkafka treats the broker as crashed.
 constexpr std::string_view unresponsive_host = "0.0.0.0";
 
 class metadata_answer {
@@ -104,7 +103,7 @@ class metadata_answer {
     for (const auto& [id, b] : image_->brokers()) {
       const auto* endpoint = shard.is_named(*b) ? endpoint_of(*b, listener_) : nullptr;
       const bool is_omitted = b->is_omitted() && (b->fenced || id != shard.node_id());
-      if (endpoint == nullptr || (is_omitted && !is_librdkafka(*r_.client()))) continue;
+      if (endpoint == nullptr || (is_omitted && !needs_placeholder_address(*r_.client()))) continue;
       auto& row = message_.brokers.emplace_back();
       row.node_id = id;
       row.host = is_omitted ? unresponsive_host : std::string_view(endpoint->host);

@@ -23,6 +23,17 @@ constexpr duration resignation_interval = std::chrono::minutes(10);
 constexpr duration failed_gap_interval = std::chrono::seconds(30);  // each attempt reads up to repair_bytes_max
 constexpr duration rebuild_interval = std::chrono::hours(1);
 
+// Whether this replica is incomplete and an in-sync follower is not, which then does not hand the partition back.
+bool has_complete_successor(const shard_context& shard, const partition& p) {
+  const auto* state = shard.image->find_partition(p.topic_id(), p.name().partition);
+  if (state == nullptr || !p.health().is_incomplete()) return false;
+  return std::ranges::any_of(state->isr, [&](broker_id id) {
+    const auto* b = shard.image->find_broker(id);
+    if (id == shard.node_id() || b == nullptr) return false;
+    return !b->fast_failover || !std::ranges::binary_search(b->fast_failover->incomplete_topics, p.topic_id());
+  });
+}
+
 events::event corruption_event(events::event_type type, const partition& p, log::offset_range offsets) {
   return events::event(type)
       .with("topic", p.name().topic)
@@ -429,8 +440,8 @@ task<> log_repairer::find_lost_start(const log_lease* lease) {
 
 void log_repairer::resign(partition& p) {
   auto& may_resign_at = state_of(p).may_resign_at;
-  if (shard_.now.steady >= may_resign_at && roles_.resign_as_corrupt(p))
-    may_resign_at = shard_.now.steady + resignation_interval;
+  const bool is_due = shard_.now.steady >= may_resign_at || has_complete_successor(shard_, p);
+  if (is_due && roles_.resign_as_corrupt(p)) may_resign_at = shard_.now.steady + resignation_interval;
 }
 
 // Another leader helps if it has a copy that this one cannot store, or if the range is not committed: no follower can
