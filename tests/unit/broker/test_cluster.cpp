@@ -5,6 +5,7 @@
 #include "jackdaw/protocol/frames.hpp"
 #include "jackdaw/protocol/messages/api_versions.hpp"
 #include "jackdaw/protocol/messages/peer_message.hpp"
+#include "jackdaw/protocol/software_name.hpp"
 #include "jackdaw/raft/wire.hpp"
 
 namespace jackdaw::testing {
