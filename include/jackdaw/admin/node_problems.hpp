@@ -37,6 +37,6 @@ enum class diagnosis_timeout {
 // Lists every affected partition, and works with any Kafka cluster. Brokers and cluster links are checked only if
 // `selection` is empty. A check that fails or is denied is a finding.
 cluster_explanation diagnose_cluster(net::client& client, const partition_selection& selection,
- diagnosis_timeout timeout = diagnosis_timeout::deadline);
+                                     diagnosis_timeout timeout = diagnosis_timeout::deadline);
 
 }  // namespace jackdaw::admin

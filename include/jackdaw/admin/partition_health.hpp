@@ -49,7 +49,8 @@ const char* words_for(partition_finding::kind kind) noexcept;
 const char* name_of(partition_finding::kind kind) noexcept;
 
 // The worst first; partitions with the same reason together. `up` are the brokers that serve.
-std::vector<partition_finding> explain(const std::vector<partition_state>& partitions, const std::set<broker_id>& up, const sick_brokers& sick = {});
+std::vector<partition_finding> explain(const std::vector<partition_state>& partitions, const std::set<broker_id>& up,
+                                       const sick_brokers& sick = {});
 
 // What would be wrong if this broker stopped now: partitions without anybody who could lead, or below
 // min.insync.replicas. Those that it still leads are the caller's.

@@ -62,7 +62,8 @@ broker_settings read_all_settings(net::client& client, const std::vector<broker_
   return out;
 }
 
-void check_placement(const net::cluster_metadata& metadata, const std::vector<broker_id>& brokers, const std::set<broker_id>& cordoned, std::vector<node_problem>& out) {
+void check_placement(const net::cluster_metadata& metadata, const std::vector<broker_id>& brokers,
+                     const std::set<broker_id>& cordoned, std::vector<node_problem>& out) {
   std::map<broker_id, std::size_t> replicas;
   for (const broker_id id : brokers) replicas[id] = 0;
   for (const auto& [name, topic] : metadata.topics()) {
@@ -331,7 +332,8 @@ class cluster_diagnosis {
     prefer_healthy_broker();
   }
 
-  // A healthy bootstrap server stays the source of the metadata, because its user may just have changed something there.
+  // A healthy bootstrap server stays the source of the metadata, because its user may just have changed something
+  // there.
   void prefer_healthy_broker() {
     const auto suspects = sick_.suspects();
     const auto rank = [&](broker_id id) {
@@ -351,7 +353,8 @@ class cluster_diagnosis {
     if (quorum) quorum_ = *quorum;
     sick_.stale = stale_brokers_in(quorum_);
     if (!quorum && quorum.error().status == failure_kind::unreachable) {
-      omitted_.push_back({broker_id{}, "no response from the active controller: " + std::string(quorum.error().reason())});
+      omitted_.push_back(
+          {broker_id{}, "no response from the active controller: " + std::string(quorum.error().reason())});
       return;
     }
     // A Kafka cluster can have ZooKeeper instead of a quorum.
@@ -372,7 +375,8 @@ class cluster_diagnosis {
     std::ranges::move(directories, std::back_inserter(problems_));
     add_activity_problems(activities_, problems_);
     for (const auto& disk : quorum_.leader_disks) {
-      if (!contains(up_, quorum_.leader)) problems_.push_back(disk_slow_or_saturated(quorum_.leader, disk, "controller"));
+      if (!contains(up_, quorum_.leader))
+        problems_.push_back(disk_slow_or_saturated(quorum_.leader, disk, "controller"));
     }
     check_settings();
     prefer_healthy_broker();
@@ -384,7 +388,8 @@ class cluster_diagnosis {
     compare_settings(settings_, problems_);
     for (const auto& [id, response] : versions_) {
       if (!is_from_release_0_1(response.body)) continue;
-      if (auto problem = node_password_exposed(id, settings_[id])) problems_.emplace_back(std::move(*problem)).broker = id;
+      if (auto problem = node_password_exposed(id, settings_[id]))
+        problems_.emplace_back(std::move(*problem)).broker = id;
     }
     const auto brokers = responding();
     cordoned_ = cordoned_brokers(with_deadline(), {brokers.begin(), brokers.end()});
@@ -394,7 +399,8 @@ class cluster_diagnosis {
   void check_features() {
     const bool is_well = responding() == up_ && sick_.suspects().empty() && without_hung_disks(up_, activities_) == up_;
     const auto client = [&]() -> net::client& { return is_well ? without_deadline() : with_deadline(); };
-    if (setting("jackdaw.self.healing.enable") == "true") check_self_healing(client(), responding(), problems_, omitted_);
+    if (setting("jackdaw.self.healing.enable") == "true")
+      check_self_healing(client(), responding(), problems_, omitted_);
     if (is_well) check_disk_balance(client(), up_, problems_);
     for (auto& problem : check_links(client(), omitted_))
       problems_.push_back({problem.name, std::move(problem.found), problem.severity == finding_severity::info});
@@ -465,7 +471,8 @@ std::vector<node_problem> disk_and_certificate_problems(net::client& client, con
   return out;
 }
 
-cluster_explanation diagnose_cluster(net::client& client, const partition_selection& selection, diagnosis_timeout timeout) {
+cluster_explanation diagnose_cluster(net::client& client, const partition_selection& selection,
+                                     diagnosis_timeout timeout) {
   return cluster_diagnosis(client, timeout).run(selection);
 }
 

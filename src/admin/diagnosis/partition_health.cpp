@@ -75,9 +75,11 @@ void explain_offline(const partition_state& p, const std::set<broker_id>& up, co
     return out.add(finding_kind::offline, p, "its replicas are online, but no leader has been elected yet",
                    "try again shortly; if this persists, run: jackdaw quorum describe");
   }
-  const broker_ids without_disk = select(last, [&](broker_id b) { return up.contains(b) && !sick.unresponsive.contains(b); });
+  const broker_ids without_disk =
+      select(last, [&](broker_id b) { return up.contains(b) && !sick.unresponsive.contains(b); });
   if (!last.empty() && without_disk == last) {
-    return out.add(finding_kind::offline, p, "the only complete copy is on a disk that " + name_brokers(last) + " cannot use",
+    return out.add(finding_kind::offline, p,
+                   "the only complete copy is on a disk that " + name_brokers(last) + " cannot use",
                    "restore that disk and restart the broker" + std::string(if_gone_for_good));
   }
   std::string reason = why_offline(down, sick);
@@ -86,8 +88,8 @@ void explain_offline(const partition_state& p, const std::set<broker_id>& up, co
     reason += ", and the other replicas may lack acknowledged records";
   const broker_ids& missed = last.empty() ? down : last;
   const bool may_run = std::ranges::any_of(missed, [&](broker_id b) { return sick.unresponsive.contains(b); });
-  std::string way_out =
-      std::string(may_run ? "resume, reconnect or restart " : "start ") + (missed.size() == 1 || (needs_all && !last.empty()) ? "" : "one of ") + name_brokers(missed);
+  std::string way_out = std::string(may_run ? "resume, reconnect or restart " : "start ") +
+                        (missed.size() == 1 || (needs_all && !last.empty()) ? "" : "one of ") + name_brokers(missed);
   if (down.size() < p.replicas.size()) way_out += if_gone_for_good;
   out.add(finding_kind::offline, p, std::move(reason), std::move(way_out));
 }
@@ -98,7 +100,8 @@ struct cause {
 };
 
 // Why some replicas aren't in sync.
-cause why_missing(const partition_state& p, const std::set<broker_id>& up, const sick_brokers& sick, const broker_ids& missing) {
+cause why_missing(const partition_state& p, const std::set<broker_id>& up, const sick_brokers& sick,
+                  const broker_ids& missing) {
   if (p.corruption) {
     return {"followers cannot replicate past corrupt records. " + p.corruption->what, p.corruption->way_out};
   }
@@ -111,13 +114,16 @@ cause why_missing(const partition_state& p, const std::set<broker_id>& up, const
     const char* const others = up.size() >= wanted       ? "reassign"
                                : up.size() + 1 == wanted ? "add a broker and reassign"
                                                          : "add brokers and reassign";
-    return {name_brokers(down) + verb_for(down) + "down", "start " + std::string(down.size() == 1 ? "it" : "them") + "; or " +
-                                                       others + " the replicas: jackdaw cluster decommission " + ids};
+    return {name_brokers(down) + verb_for(down) + "down", "start " + std::string(down.size() == 1 ? "it" : "them") +
+                                                              "; or " + others +
+                                                              " the replicas: jackdaw cluster decommission " + ids};
   }
   // Metadata also lists the replicas of a fenced broker as offline.
-  const broker_ids failed = select(missing, [&](broker_id b) { return contains(p.offline, b) && sick.condition_of(b).empty(); });
+  const broker_ids failed =
+      select(missing, [&](broker_id b) { return contains(p.offline, b) && sick.condition_of(b).empty(); });
   if (!failed.empty()) {
-    return {name_brokers(failed) + (failed.size() == 1 ? " has" : " have") + " lost the log directory that holds this replica",
+    return {name_brokers(failed) + (failed.size() == 1 ? " has" : " have") +
+                " lost the log directory that holds this replica",
             "repair or replace the disk and restart the broker; see: jackdaw cluster log-dirs. To rebuild the replicas "
             "on other brokers, run: jackdaw reassign run --balance"};
   }
@@ -213,7 +219,8 @@ const char* name_of(finding_kind kind) noexcept {
   return "";
 }
 
-std::vector<partition_finding> explain(const std::vector<partition_state>& partitions, const std::set<broker_id>& up, const sick_brokers& sick) {
+std::vector<partition_finding> explain(const std::vector<partition_state>& partitions, const std::set<broker_id>& up,
+                                       const sick_brokers& sick) {
   findings out;
   for (const auto& p : partitions) {
     if (p.replicas.empty()) continue;

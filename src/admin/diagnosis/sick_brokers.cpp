@@ -64,22 +64,23 @@ node_problem unresponsive_problem(broker_id id, const slow_follower_list& report
 node_problem slow_follower_problem(broker_id id, const slow_follower_list& reports) {
   broker_ids leaders;
   for (const auto& r : reports) leaders.push_back(r.leader);
-  return {"follower_slow",
-          {fmt::format("Broker {} is a slow follower of {}", id.value(), name_brokers(leaders)),
-           measured_delays(reports),
-           fmt::format("{}, also on the path to {}. It rejoins the ISRs automatically when it keeps up again",
-                       slow_broker_checks, name_brokers(leaders))},
-          false,
-          id};
+  return {
+      "follower_slow",
+      {fmt::format("Broker {} is a slow follower of {}", id.value(), name_brokers(leaders)), measured_delays(reports),
+       fmt::format("{}, also on the path to {}. It rejoins the ISRs automatically when it keeps up again",
+                   slow_broker_checks, name_brokers(leaders))},
+      false,
+      id};
 }
 
 node_problem slow_network_problem(const slow_follower_list& pair) {
   const auto names = name_brokers({pair.front().leader, pair.front().follower});
-  return {"network_slow",
-          {"Slow or cut network between " + names, "each reports the other as a slow follower: " + measured_delays(pair),
-           "check the routes, firewalls and proxies between " + names + ". They rejoin the ISRs automatically"},
-          false,
-          pair.front().leader};
+  return {
+      "network_slow",
+      {"Slow or cut network between " + names, "each reports the other as a slow follower: " + measured_delays(pair),
+       "check the routes, firewalls and proxies between " + names + ". They rejoin the ISRs automatically"},
+      false,
+      pair.front().leader};
 }
 
 std::string describe_wait(const sick_brokers::awaited_replica& wait) {
@@ -94,12 +95,12 @@ void add_waiting_writes(const sick_brokers& sick, std::vector<node_problem>& out
   std::map<broker_id, std::vector<std::string>> waits;
   for (const auto& wait : sick.awaited) waits[wait.replica].push_back(describe_wait(wait));
   for (auto& [id, clauses] : waits) {
-    out.push_back({"writes_waiting",
-                   {fmt::format("Writes with acks=all are waiting for broker {}", id.value()),
-                    join_evidence(std::move(clauses)),
-                    std::string(slow_broker_checks) + ". If several brokers are reported, check the load: jackdaw top"},
-                   false,
-                   id});
+    out.push_back(
+        {"writes_waiting",
+         {fmt::format("Writes with acks=all are waiting for broker {}", id.value()), join_evidence(std::move(clauses)),
+          std::string(slow_broker_checks) + ". If several brokers are reported, check the load: jackdaw top"},
+         false,
+         id});
   }
 }
 
@@ -133,7 +134,8 @@ sick_brokers merge_views(const std::vector<sick_brokers>& views) {
   sick_brokers out;
   for (const auto& view : views) {
     for (const auto& entry : view.excluded) {
-      if (is_common([&](const sick_brokers& v) { return v.excluded.contains(entry.first); })) out.excluded.insert(entry);
+      if (is_common([&](const sick_brokers& v) { return v.excluded.contains(entry.first); }))
+        out.excluded.insert(entry);
     }
     for (const broker_id id : view.unresponsive) {
       if (is_common([id](const sick_brokers& v) { return v.unresponsive.contains(id); })) out.unresponsive.insert(id);
@@ -158,7 +160,8 @@ std::vector<node_problem> sick_broker_problems(const sick_brokers& sick) {
   for (const auto& [id, leaders] : sick.excluded)
     out.push_back(exclusion_problem(id, leaders, by_follower[id], sick.unresponsive.contains(id)));
   for (const broker_id id : sick.unresponsive) {
-    if (!sick.excluded.contains(id) && !sick.stale.contains(id)) out.push_back(unresponsive_problem(id, by_follower[id]));
+    if (!sick.excluded.contains(id) && !sick.stale.contains(id))
+      out.push_back(unresponsive_problem(id, by_follower[id]));
   }
   for (const auto& [id, reports] : by_follower) {
     if (sick.condition_of(id).empty()) out.push_back(slow_follower_problem(id, reports));

@@ -226,7 +226,8 @@ void collect_statistics(net::client& client, const statistics_query& query, cons
 statistics measure_statistics(net::client& client, const statistics_query& query, omissions& omitted) {
   auto merged = read_catalog(client, query);
   auto& cluster = merged.cluster();
-  for (const broker_id id : cluster.down) omitted.push_back({id, "broker " + std::to_string(id.value()) + " is fenced"});
+  for (const broker_id id : cluster.down)
+    omitted.push_back({id, "broker " + std::to_string(id.value()) + " is fenced"});
   if (!query.topics && !query.groups && !query.brokers) return merged.take(omitted);
 
   auto targets = cluster.up;

@@ -19,7 +19,8 @@ constexpr std::string_view reported_text_settings =
 constexpr std::string_view reported_event_fields =
     "added brokers cause compatibility deletion destination feature group isr_size link listeners mechanism min_isr "
     "mode new_leader new_offsets new_replicas old_leader old_offsets old_replicas operation partitions pattern_type "
-    "permission previous_shutdown rack reason removed reported_by resource resource_type source state subject topic topic_id";
+    "permission previous_shutdown rack reason removed reported_by resource resource_type source state subject topic "
+    "topic_id";
 
 constexpr std::string_view reported_findings =
     "broker_cordoned broker_down broker_empty broker_excluded broker_metadata_stale broker_pausing "

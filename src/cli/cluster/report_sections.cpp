@@ -6,8 +6,8 @@
 #include <future>
 
 #include "jackdaw/admin/activity.hpp"
-#include "jackdaw/admin/brokers_up.hpp"
 #include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/brokers_up.hpp"
 #include "jackdaw/admin/cluster_events.hpp"
 #include "jackdaw/admin/configs.hpp"
 #include "jackdaw/admin/features.hpp"

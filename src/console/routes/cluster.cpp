@@ -21,12 +21,12 @@ struct broker_row {
 
 inline json_type describe(tag<broker_row>) {
   using T = broker_row;
-  return object_type("Broker",
-                     {field("id", &T::id), field("host", &T::host).searchable(), field("port", &T::port),
-                      field("rack", &T::rack).searchable(), field("state", &T::state, "up, slow, excluded, unresponsive or fenced"),
-                      field("active_controller", &T::active_controller), field("version", &T::version),
-                      field("leaders", &T::leaders, "Counts only topics that the caller may describe"),
-                      field("replicas", &T::replicas, "Counts only topics that the caller may describe")});
+  return object_type("Broker", {field("id", &T::id), field("host", &T::host).searchable(), field("port", &T::port),
+                                field("rack", &T::rack).searchable(),
+                                field("state", &T::state, "up, slow, excluded, unresponsive or fenced"),
+                                field("active_controller", &T::active_controller), field("version", &T::version),
+                                field("leaders", &T::leaders, "Counts only topics that the caller may describe"),
+                                field("replicas", &T::replicas, "Counts only topics that the caller may describe")});
 }
 
 struct disk_row {

@@ -83,8 +83,9 @@ std::size_t network_transport::attempts_for_any_broker() const noexcept {
 void network_transport::send(raw_request request, broker_id to) {
   client_link* on = connection_to(to, request.lane);
   if (on == nullptr) {
-    return request.done(fail(errc::closed, "broker " + std::to_string(to.value()) +
-                                               " is not in the current cluster metadata: it is offline or not responding"));
+    return request.done(
+        fail(errc::closed, "broker " + std::to_string(to.value()) +
+                               " is not in the current cluster metadata: it is offline or not responding"));
   }
   on->send(std::move(request), clock::now());
 }

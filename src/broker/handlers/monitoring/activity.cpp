@@ -53,7 +53,8 @@ replica_delays replica_delays_of(shard_state& s) {
 
 void add_excluded_brokers(const metadata::image& image, protocol::broker_activity& out) {
   for (const auto& [id, b] : image.brokers()) {
-    if (b->is_excluded() && !b->fenced) out.excluded_brokers.push_back({id, {b->excluded_by.begin(), b->excluded_by.end()}, {}});
+    if (b->is_excluded() && !b->fenced)
+      out.excluded_brokers.push_back({id, {b->excluded_by.begin(), b->excluded_by.end()}, {}});
     if (b->unreachable || b->is_omitted()) out.excluded_brokers.push_back({id, {}, {}});
   }
 }
@@ -67,7 +68,8 @@ task<> add_sick_brokers(shard_state& shard, protocol::broker_activity* out) {
   duration stall{};
   for (std::uint32_t i = 0; i < parts.size(); ++i) {
     if (!parts[i]) {
-      stall = std::max({stall, shard_monitor::stalled_after, now - std::min(now, shard.monitor().busy_since(shard_id{i}))});
+      stall =
+          std::max({stall, shard_monitor::stalled_after, now - std::min(now, shard.monitor().busy_since(shard_id{i}))});
       continue;
     }
     for (const auto& s : parts[i]->slow)
@@ -75,7 +77,8 @@ task<> add_sick_brokers(shard_state& shard, protocol::broker_activity* out) {
     for (const auto& [id, wait] : parts[i]->awaited)
       awaited[id] = {awaited[id].partitions + wait.partitions, std::max(awaited[id].longest, wait.longest)};
   }
-  for (const auto& [id, wait] : awaited) out->awaited_replicas.push_back({id, wait.partitions, to_ms(wait.longest), {}});
+  for (const auto& [id, wait] : awaited)
+    out->awaited_replicas.push_back({id, wait.partitions, to_ms(wait.longest), {}});
   if (stall != duration::zero()) out->awaited_replicas.push_back({shard.node_id(), 0, to_ms(stall), {}});
   add_excluded_brokers(*shard.image, *out);
 }
