@@ -43,6 +43,7 @@ struct connection {
   bool is_delegated = false;                // stands for a console user, for one request
   bool is_audited_as_node = false;
   bool has_group_heartbeats = false;
+  bool has_transactions = false;
   bool must_stay_open = false;            // closing it could lose acks=0 records or state (entry/client_release.hpp)
   std::unique_ptr<client_login> login{};  // null: its listener has no logins
   std::string refusal{};                  // why nothing is answered on it; empty: it is

@@ -28,8 +28,10 @@ bool is_librdkafka(const connection& c) {
   return names_it(c.software_name) || names_it(c.software_version) || c.software_name.starts_with("confluent-kafka-");
 }
 
-// A refresh does not reliably release other clients, and can stall their healthy partitions too.
-bool may_close(const connection& c) {
+// A refresh does not reliably release other clients, and can stall their healthy partitions too. librdkafka bootstraps
+// again when it has lost all connections, and a transaction then hangs, so only the first broker closes those.
+bool may_close(const connection& c, duration delay) {
+  if (c.has_transactions && delay != release_delays.front()) return false;
   const bool is_released = is_librdkafka(c) || c.software_name == "kgo";
   return is_released && !c.must_stay_open;
 }
@@ -87,7 +89,7 @@ task<> client_release::close_connections(duration delay) {
   co_await pause(shard_, delay);
   std::vector<connection_id> ids;
   for (const auto& [id, c] : connections_) {
-    if (std::max(c.opened, c.metadata_requested) <= omitted_at && may_close(c)) ids.push_back(id);
+    if (std::max(c.opened, c.metadata_requested) <= omitted_at && may_close(c, delay)) ids.push_back(id);
   }
   std::ranges::sort(ids);
   if (!ids.empty()) shard_.env.close_when_idle(std::move(ids));

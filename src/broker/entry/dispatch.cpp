@@ -50,6 +50,7 @@ void dispatch(request_ptr r, const api_entry& entry) {
   if (from == nullptr) return;
   if (is_group_heartbeat(r->api().key)) from->has_group_heartbeats = true;
   if (!survives_reconnect(r->api().key)) from->must_stay_open = true;
+  if (r->api().key == protocol::api_key::txn_offset_commit) from->has_transactions = true;
   if (r->api().key == protocol::api_key::metadata) from->metadata_requested = r->home().now.steady;
   if (is_from_relay_lane(*r, *from)) r->let_others_pass();
   if (is_inter_node_request(*r, *from)) {

@@ -141,6 +141,20 @@ TEST_P(slow_broker, its_clients_are_released_by_the_healthy_brokers_in_turn) {
   EXPECT_EQ(cluster.closed_when_idle, 2U);
 }
 
+TEST_P(slow_broker, a_transactional_producer_keeps_one_connection) {
+  cluster_client producer(cluster);
+  protocol::produce_request transactional;
+  transactional.acks = -1;
+  transactional.transactional_id = "t";
+  for (const auto id : {active, third}) {
+    introduce(producer, id, 0);
+    producer.send<protocol::produce_response>(id, 0, 12, transactional);
+  }
+  ASSERT_NO_FATAL_FAILURE(exclude_other());
+  cluster.run_for(5s);
+  EXPECT_EQ(cluster.closed_when_idle, 1U);
+}
+
 TEST_P(slow_broker, a_client_that_knows_of_the_omission_is_not_disconnected) {
   const auto second = std::max(active, third);
   introduce(client, second, 0);

@@ -75,6 +75,7 @@ class produce_operation {
     op->begin_relay_order();
     const auto acks = op->request_.acks;
     if (acks == 0 && op->r_->client() != nullptr) op->r_->client()->must_stay_open = true;
+    if (op->request_.transactional_id && op->r_->client() != nullptr) op->r_->client()->has_transactions = true;
     if (!op->request_.transactional_id && has_transactional_records(op->request_)) {
       // A producer without a transactional id may not write to a transaction.
       op->fail_all(error_code::transactional_id_authorization_failed);
