@@ -67,6 +67,8 @@ void stored_share_group::replay(metadata::edit_id edit, const share_partition_ch
   next.what = share_partition_change::kind::begun_anew;
   if (before && p.what == share_partition_change::kind::written) {
     next.start = std::max(p.start, before->start);
+    // A delayed write counts from an earlier start offset.
+    if (p.start < before->start) next.complete_count = before->complete_count;
     next.batches = merge_batches(before->batches, p.batches, next.start);
   } else {
     next.batches = merge_batches({}, p.batches, p.start);

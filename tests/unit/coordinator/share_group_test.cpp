@@ -245,6 +245,19 @@ TEST_F(share_groups, a_leader_goes_on_where_the_last_one_was) {
   EXPECT_EQ(begin_to_lead(3, 1).error, error_code::unknown_topic_or_partition);
 }
 
+TEST_F(share_groups, a_delayed_write_does_not_change_the_lag) {
+  told("a", 0, {{"t"}});
+  auto change = of_partition(0, 1, 20);
+  change.state_epoch = begin_to_lead(0, 1).state.state_epoch;
+  ASSERT_EQ(write(change), error_code::none);
+  change.start = offset{10};
+  change.complete_count = 2;
+  ASSERT_EQ(write(change), error_code::none);
+  const auto stored = begin_to_lead(0, 2).state;
+  EXPECT_EQ(stored.start, offset{20});
+  EXPECT_EQ(stored.complete_count, 0);
+}
+
 TEST_F(share_groups, offsets_are_set_while_nobody_reads) {
   const auto alter = [&](std::int64_t to) {
     const auto w = ask([&](auto& s, waiter me, auto& out) {
