@@ -99,6 +99,8 @@ add_test(NAME sim_recovery_markers COMMAND jackdaw-sim --once --as-found --seed 
 add_test(NAME sim_partial_commits COMMAND jackdaw-sim --once --as-found --seed 3 --scenario quorum-loss-partial-commits)
 # A reconnect that took a second SYN must not delay the next one.
 add_test(NAME sim_slow_reconnect COMMAND jackdaw-sim --once --as-found --seed 9102173 --scenario steady-hours --shape combined)
+# DeleteRecords expires a segment before its uploader has seen the commit.
+add_test(NAME sim_expired_upload COMMAND jackdaw-sim --once --as-found --seed 714000228 --scenario tiered-lifecycle --shape apart)
 # A new replica moves between directories before its first directory is assigned, on a broker with a replaced disk.
 add_test(NAME sim_early_directory_move COMMAND jackdaw-sim --once --as-found --seed 4 --scenario healing-disks --shape apart)
 # A standby controller becomes active after it has seen two brokers restart.

@@ -47,9 +47,10 @@ void led_log::request_sweep(offset from) {
 }
 
 void led_log::discard(const metadata::remote_range& range) const {
-  // The range can have been committed just before its generation ended. It is then due with the generation.
+  // The range can have been committed just before it expired or its generation ended. It is then due with those.
   const metadata::remote_deletion ended{key.topic_id, generation};
-  if (deletion_schedule_of(shard).has_undo_period() && shard.image->remote_deletions().find(ended) != nullptr) return;
+  const bool is_obsolete = range.end <= remote().start || shard.image->remote_deletions().find(ended) != nullptr;
+  if (is_obsolete && deletion_schedule_of(shard).has_undo_period()) return;
   using enum tier::object_kind;
   const auto where = location();
   std::vector<std::string> keys{tier::key_of(where, range, range.level > 0 ? manifest : index)};
