@@ -181,6 +181,10 @@ broker::node_options broker_process::parts::options_of(broker_config config, con
   o.loggers = std::move(loggers);
   o.remote_store = std::move(remote_store);
   o.link_schemas = schema_copies;
+  o.journals = {static_cast<std::uint32_t>(random_seed()), [this](time_point when) {
+                  pacing.wait_until(when);
+                  return pacing.now();
+                }};
   o.audit = audit_log = audit_writer::create(config);
   o.advertised_listeners = with_host_names(with_bound_ports(config, config.advertised_listeners, server));
   o.quorum_endpoint = quorum_endpoint_of(

@@ -64,6 +64,14 @@ result<std::shared_ptr<log::file>> posix_disk::open_for_scan(const std::string& 
   return open_scan_file(path, source);
 }
 
+// The mode keeps other users out, as that of a partition directory does.
+result<std::shared_ptr<log::file>> posix_disk::open_direct(const std::string& path) {
+  const int descriptor = ::open(path.c_str(), O_RDWR | O_CREAT | O_CLOEXEC, secret_file_mode);
+  if (descriptor < 0) return system_error(errno, "open", path);
+  static_cast<void>(::fcntl(descriptor, F_SETFL, O_DIRECT));  // without it, writes only cost more CPU
+  return std::shared_ptr<log::file>(std::make_shared<posix_file>(descriptor, path));
+}
+
 result<std::shared_ptr<log::file>> posix_disk::create_unnamed(const std::string& directory) {
   int descriptor = ::open(directory.c_str(), O_TMPFILE | O_RDWR | O_CLOEXEC, S_IRUSR | S_IWUSR);
   if (descriptor < 0 && (errno == EOPNOTSUPP || errno == EISDIR)) {

@@ -5,6 +5,7 @@
 #include "batch_scan.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/time.hpp"
+#include "journal/journal_state.hpp"
 #include "recovery.hpp"
 #include "txn_index.hpp"
 
@@ -31,16 +32,22 @@ result<void> write_again(file& f) {
 }
 
 // Returns where the range ends validly: the offset behind its last good batch; nothing if all of it is good.
-result<std::optional<offset>> write_batches_again(const repair_job::range& range) {
+result<std::optional<offset>> write_batches_again(disk& d, const repair_job& job, const repair_job::range& range,
+                                                  offset restored_from = no_offset) {
   JD_ASSERT(range.position <= range.end_position, range.position, range.end_position, range.base_offset.value());
   batch_stream batches(*range.log_file, range.position, range.end_position);
   offset next = range.base_offset;
   while (true) {
+    const auto position = batches.next_position();
     auto step = batches.next();
     if (!step) return step.error();
     if (*step == scan_step::end) break;
     const bool good = *step == scan_step::found && batches.batch().base_offset() >= next && batches.validate();
-    if (!good) return std::optional<offset>{next};
+    if (!good) {
+      const auto restored = next > restored_from ? restore_from_journal(d, job, range, position, next) : false;
+      if (!restored) return restored.error();
+      return *restored ? write_batches_again(d, job, range, next) : std::optional<offset>{next};
+    }
     const bytes_view parts[] = {batches.batch().bytes()};
     if (auto written = range.log_file->write_at(parts, batches.position()); !written) return written.error();
     next = batches.batch().next_offset();
@@ -101,7 +108,7 @@ timestamp_ms flush_due(const log_config& config, const flush_state& state) noexc
 
 result<repair_job::outcome> repair_job::run(disk& d) const {
   for (const auto& one : ranges) {
-    auto written = write_batches_again(one);
+    auto written = write_batches_again(d, *this, one);
     if (!written) return written.error();
     if (*written) return outcome{**written, false};
   }

@@ -21,15 +21,24 @@ std::optional<batch_after_gap> scan_last_batches(const segment_view& v) {
   }
 }
 
-}  // namespace
-
-std::optional<batch_after_gap> find_last_batch_after_gap(partition_log& log, offset checkpointed_high_watermark) {
+std::optional<batch_after_gap> read_last_batch(partition_log& log) {
   auto* s = log_upkeep::state_of(log);
   if (s == nullptr || s->last().size_bytes() == 0) return std::nullopt;
   const auto view = s->last().view(log_upkeep::disk_of(log), log.directory());
   auto last = view ? scan_last_batches(*view) : std::nullopt;
   log.release_files();
-  if (!last || last->end != log.log_end_offset()) return std::nullopt;
+  return last && last->end == log.log_end_offset() ? last : std::nullopt;
+}
+
+}  // namespace
+
+std::optional<std::uint32_t> last_batch_crc(partition_log& log) {
+  return read_last_batch(log).transform([](const batch_after_gap& last) { return last.crc; });
+}
+
+std::optional<batch_after_gap> find_last_batch_after_gap(partition_log& log, offset checkpointed_high_watermark) {
+  auto last = read_last_batch(log);
+  if (!last) return std::nullopt;
   last->gap_start = std::max(last->gap_start, log.log_start_offset());
   // A high watermark is a batch boundary. Mirrored and restored batches have real gaps, and the checkpoint may be old.
   const bool is_foreign = log.epochs().latest().value_or(leader_epoch{}) < log.config().foreign.below_epoch;

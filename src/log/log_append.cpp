@@ -218,6 +218,7 @@ void partition_log::commit(mutable_bytes bytes, const append_options& options, a
     note_epoch(batch.leader_epoch(), batch.base_offset());
     if (batch.has_producer_id()) note_producer(batch, options.now, scratch.reader);
     log_end_ = batch.next_offset();
+    state_->journal.last_crc = batch.crc();
     if (is_sparse(batch)) {
       // Neither shortcut looks at a batch's header, which a consumer's read of this one needs.
       state_->trusted.restart_at(log_end_);

@@ -99,7 +99,9 @@ result<std::unique_ptr<log_directory>> log_directory::open(disk& d, std::string 
   dir->lock_identity_ = *identity;
   if (auto removed = dir->remove_leftovers(); !removed) return removed.error();
   if (auto known = dir->load_meta(std::move(expected), new_directory_id); !known) return known.error();
-  if (auto loaded = dir->load_checkpoints(d.exists(dir->path_ + marker_name)); !loaded) return loaded.error();
+  const bool was_clean = d.exists(dir->path_ + marker_name);
+  if (auto loaded = dir->load_checkpoints(was_clean); !loaded) return loaded.error();
+  if (auto loaded = dir->earlier_journal_.load(was_clean); !loaded) return loaded.error();
   if (auto taken = dir->take_marker(); !taken) return taken.error();
   return dir;
 }
@@ -310,6 +312,7 @@ result<std::string> log_directory::mark_deleted(const topic_partition& tp, uuid 
 
 result<void> log_directory::close_clean(broker_epoch epoch) {
   JD_ASSERT(lock_ != nullptr, path_);
+  if (auto closed = earlier_journal_.close(); !closed) return closed;
   for (auto* checkpoint : {&log_starts_, &recovery_points_, &high_watermarks_, &cleaned_}) {
     if (auto written = checkpoint->write_now(disk_); !written) return written;
   }

@@ -42,6 +42,8 @@ flush_job partition_log::prepare_flush() {
   if (!state_) return job;
   state& s = *state_;
   s.wants_flush = false;
+  job.mark = s.end_mark();
+  s.journal.flush_prepared(job);
   // Entries that can't be written to the indexes must be found again by recovery.
   const bool indexed = bool(write_unwritten_aborts()) && bool(write_index_page());
   job.recovery_end = indexed ? log_end_ : recovery_point_;
@@ -95,6 +97,7 @@ void partition_log::flush_done(const flush_job& job) {
               log_end_.value(), directory_);
     recovery_point_ = std::max(recovery_point_, job.recovery_end);
     s.producers.synced_to(recovery_point_);
+    s.journal.flush_done(job);
   }
   if (s.limited_until != offset{0} && recovery_point_ >= s.limited_until) {
     s.limited_until = offset{0};
@@ -124,6 +127,7 @@ result<repair_job> partition_log::prepare_repair() {
   repair_job job;
   job.directory = directory_;
   job.end = log_end_;
+  job.journal = s.journal.id;
   job.truncations = truncations_;
   job.directories = {directory_, parent_directory(directory_)};
   std::vector<std::shared_ptr<file>> others;

@@ -5,6 +5,7 @@
 #include "compaction/swap_recovery.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/log/partition_survey.hpp"
+#include "jackdaw/log/recovered_journal.hpp"
 #include "log_opener.hpp"
 #include "segment_recovery.hpp"
 #include "txn_index_check.hpp"
@@ -22,6 +23,11 @@ result<bool> is_blank_index(disk& d, const std::string& path) {
 
 // An administrator, or the disk, may have removed records at the log's end: the other files don't show it.
 void log_opener::note_loss() {
+  if (log.log_end_ < journal_end) {
+    report.damaged_below_recovery_point = true;
+    say("records are missing: the log end offset is " + std::to_string(log.log_end_.value()) +
+        ", and the journal's records up to " + std::to_string(journal_end.value()) + " do not continue it");
+  }
   if (log.log_end_ >= report.synced_end) return;
   report.damaged_below_recovery_point = true;
   say("records are missing: the log end offset is " + std::to_string(log.log_end_.value()) +
@@ -75,6 +81,7 @@ result<void> log_opener::open() {
   if (auto taken = take_handed_over(); !taken) return taken;
   if (auto loaded = load_tiered_marker(); !loaded) return loaded;
   resume_restore();
+  find_journal_entries();
   // The broker's clean shutdown doesn't count for this log: its failed sync wasn't repaired before.
   if (content.has_failed_sync) options.clean_shutdown = false;
   if (options.clean_shutdown && has_added_segment()) options.clean_shutdown = false;
@@ -165,6 +172,27 @@ void log_opener::resume_restore() {
     content.leftovers.push_back(segment_path("", until, restoring_suffix).substr(1));
   }
   options.recovery_point = std::max(options.recovery_point, content.restoring_until);
+}
+
+// Kafka keeps the journal ID when it changes a log, so an import ends it.
+void log_opener::find_journal_entries() {
+  if (content.journal == journal_id{}) return;
+  if (options.journal != nullptr && !content.has_imported_end) journal_end = options.journal->end_of(content.journal);
+  if (journal_end != no_offset) options.clean_shutdown = false;
+  if (content.segments.empty() || content.has_imported_end)
+    content.leftovers.push_back(journal_id_file_name(std::exchange(content.journal, {})));
+}
+
+result<void> log_opener::resume_journal() {
+  auto& s = state();
+  if (content.journal == journal_id{}) return {};
+  s.journal.id = content.journal;
+  s.journal.barrier = s.sequence;
+  if (!options.clean_shutdown)
+    return journal_end != no_offset ? replay_journal(log, *options.journal, options.now) : result<void>{};
+  s.journal.next = s.end_mark();
+  s.journal.durable_end = log.log_end_;
+  return {};
 }
 
 result<void> log_opener::load_tiered_marker() {
@@ -343,7 +371,6 @@ result<void> log_opener::open_segments() {
   if (auto recovered = recover_segments(); !recovered) return recovered;
   if (auto verified = verify_imported_end(state().last().end()); !verified) return verified;
   if (unlisted_until != offset{0}) store_imported_gaps();
-  if (auto loaded = load_arrivals(); !loaded) return loaded;
   return finish_opening();
 }
 
@@ -386,6 +413,8 @@ result<void> log_opener::finish_opening() {
   if (!options.clean_shutdown) s.epochs_changed = ++s.sequence;
   log.recovery_point_ = std::min(options.recovery_point, log.log_end_);
   if (auto loaded = log.reload_producers(options.now, log.recovery_point_); !loaded) return loaded;
+  if (auto resumed = resume_journal(); !resumed) return resumed;
+  if (auto loaded = load_arrivals(); !loaded) return loaded;
   if (log.log_start_ > log.log_end_) {
     const offset start = log.log_start_;
     say("all records are below the log start offset " + std::to_string(start.value()));

@@ -24,6 +24,7 @@ struct log_opener {
   std::optional<tiered_marker> tiered{};
   offset unlisted_until{0};                // the import boundary, if the gaps below it are not stored yet
   std::optional<imported_end> imported{};  // only at the first open after an import
+  offset journal_end = no_offset;          // of the entries that the journal has for this log
 
   partition_log::state& state() { return *log.state_; }
   leader_epochs& epochs() { return log.epochs_; }
@@ -38,6 +39,8 @@ struct log_opener {
   bool has_added_segment() const;
   result<void> take_handed_over();
   void resume_restore();
+  void find_journal_entries();
+  result<void> resume_journal();
   result<void> load_tiered_marker();
   void set_start_offsets();
   result<void> load_imported_end();

@@ -12,6 +12,7 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/log/partition_log.hpp"
 #include "jackdaw/log/removals.hpp"
+#include "journal/journal_state.hpp"
 #include "newest_batch.hpp"
 #include "producer_replay.hpp"
 #include "segment.hpp"
@@ -132,6 +133,7 @@ struct partition_log::state {
   bool is_older_than_repair(const flush_job& job) const noexcept { return job.sequence < repaired_at; }
   // The recovery point's checkpoint may say more than the log's recovery point, up to this: `recovery-limit` is there.
   offset limited_until{0};
+  journal_state journal;
 
   segment& last() noexcept { return segments.back(); }
   const segment& last() const noexcept { return segments.back(); }
@@ -152,6 +154,11 @@ struct partition_log::state {
   // Whether the next open must replay from the newest snapshot, so that no newer one may be written.
   bool needs_replay(offset recovery_point) const noexcept;
   void names_changed() noexcept { directory_changed = ++sequence; }
+  journal_mark end_mark() const noexcept {
+    return {last().end(), last().base(), last().size_bytes(), journal.last_crc};
+  }
+  // The next journal entry waits for a flush.
+  void suspend_journal() noexcept { journal.barrier = std::max(journal.barrier, ++sequence); }
   // A removal_job is back: a segment that got its final name needn't keep its files open.
   void swap_ended(segment_swap ended);
   // Before a log that is synced up to `recovery_point` is cut to `end`: after a crash recovery must not trust the

@@ -74,6 +74,7 @@ result<void> partition_log::truncate_to(offset end) {
     return {};
   }
   if (auto renamed = rename_doomed(); !renamed) return renamed;  // new files may take the names
+  if (auto left = leave_journal(*this); !left) return left;
   if (!state_ || end <= state_->segments.front().base()) return log_upkeep::truncate_all(*this, end);
   state& s = *state_;
   std::size_t keep = s.segment_of(end);
@@ -193,6 +194,7 @@ result<void> partition_log::cut_segments(std::size_t keep, std::uint64_t size, o
 result<void> log_upkeep::drop_all_segments(partition_log& log, offset start) {
   JD_ASSERT(!log.away_, log.directory_);
   if (auto renamed = log.rename_doomed(); !renamed) return renamed;
+  if (auto left = leave_journal(log); !left) return left;
   if (log.state_) {
     if (auto limited = log.state_->limit_recovery(log.disk_, log.directory_, log.recovery_point_, start); !limited)
       return limited;
@@ -267,6 +269,7 @@ void partition_log::move_content(partition_log& from) {
 truncation_job partition_log::lend(offset to, bool restarts) {
   JD_ASSERT(!away_ && !needs_repair(), directory_);
   JD_ASSERT(!state_ || !state_->is_removing, directory_);
+  if (state_) state_->suspend_journal();  // entries that complete meanwhile are not noticed
   open_options same;
   same.directory = directory_;
   same.topic_id = topic_id_;

@@ -7,6 +7,7 @@
 #include "compaction/swap_recovery.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/log/imported_epochs.hpp"
+#include "jackdaw/log/journal_format.hpp"
 #include "jackdaw/log/text_lines.hpp"
 #include "tiered_marker.hpp"
 
@@ -28,6 +29,10 @@ void sort_name(const std::string& name, directory_content& out) {
   }
   if (name.ends_with(cleaned_suffix) && name == removal_checkpoint_file()) {
     out.has_removal_checkpoint = true;
+    return;
+  }
+  if (const auto id = id_of_journal_id_file(name); id && out.journal == journal_id{}) {
+    out.journal = *id;
     return;
   }
   if (is_leftover(name)) {

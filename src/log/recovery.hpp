@@ -27,6 +27,7 @@ struct directory_content {
   std::vector<std::string> leftovers;  // names of files that the log doesn't need any more
   bool has_metadata = false;
   std::optional<offset> recovery_limit;
+  journal_id journal;
   offset restoring_until = no_offset;
   bool has_failed_sync = false;
   bool has_tiered_marker = false;

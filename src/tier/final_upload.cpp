@@ -187,7 +187,7 @@ result<void> final_upload::advance(object_store& store, const context& with) {
 }
 
 result<void> final_upload::take_step(object_store& store, const context& with) {
-  if (auto opened = local_ ? result<void>() : open_log(with.now); !opened) return opened;
+  if (auto opened = local_ ? result<void>() : open_log(with); !opened) return opened;
   const offset end = local_->log_end_offset();
   if (end < out_.log.restored_end) {
     is_done_ = true;
@@ -203,7 +203,7 @@ result<void> final_upload::take_step(object_store& store, const context& with) {
   return outcome;
 }
 
-result<void> final_upload::open_log(timestamp_ms now) {
+result<void> final_upload::open_log(const context& with) {
   log::open_options options;
   options.directory = directory_;
   options.topic_id = out_.log.topic.id;
@@ -211,7 +211,8 @@ result<void> final_upload::open_log(timestamp_ms now) {
   options.config = std::make_shared<const log::log_config>();
   options.recovery_point = out_.log.recovery_point;
   options.log_start_offset = out_.log.start;
-  options.now = now;
+  options.now = with.now;
+  options.journal = with.journal;
   options.must_exist = true;
   options.keeps_corrupt_batches = true;  // a truncation would make a short upload look complete
   auto opened = log::partition_log::open(disk_, std::move(options));

@@ -41,6 +41,7 @@ class skipped_sync final : public mistake {
 constexpr std::string_view of_votes = "quorum-state";
 constexpr std::string_view of_metadata = "/__cluster_metadata-0/";
 constexpr std::string_view of_topics = "/t-";
+constexpr std::string_view of_journals = ".wal";
 
 // ---- of answers
 
@@ -199,6 +200,8 @@ constexpr plant plants[] = {
      made_mistake<skipped_sync<of_metadata>>},
     {"skip-log-sync", "records aren't on the disk when they are acknowledged, although the topic asks for it",
      "crashes", made_mistake<skipped_sync<of_topics>>},
+    {"skip-journal-sync", "records count as durable before their journal is synced", "durable-alone",
+     made_mistake<skipped_sync<of_journals>>},
     {"early-commit", "an offset commit is answered before it is replicated", "votes", made_mistake<early_commit>},
     {"forget-acceptance", "what a share group's members accept is given out again", "shares",
      made_mistake<forgotten_acceptance>},

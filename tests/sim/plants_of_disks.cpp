@@ -12,7 +12,10 @@
 #include "files_of_logs.hpp"
 #include "jackdaw/controller/brokers.hpp"
 #include "jackdaw/controller/partitions.hpp"
+#include "jackdaw/log/journal_format.hpp"
+#include "jackdaw/log/recovered_journal.hpp"
 #include "jackdaw/metadata/replica_places.hpp"
+#include "jackdaw/protocol/record_batch.hpp"
 #include "plants.hpp"
 #include "wrapped_symbols.hpp"
 
@@ -165,6 +168,30 @@ class forgotten_directories final : public mistake {
   }
 };
 
+// The journal gets an entry that continues a log with a batch from its past, as if a truncation had not voided it.
+class stale_journal final : public mistake {
+ public:
+  void before_start(testing::sim_disk& disk) override {
+    log::recovered_journal journal(disk, "/data");
+    const auto files = disk.list("/data/t-0");
+    if (!files || !journal.load(false)) return;
+    for (const auto& file : *files) {
+      const auto id = log::id_of_journal_id_file(file.name).value_or(log::journal_id{});
+      const offset end = journal.end_of(id);
+      (void)journal.for_each(id, end - 1, [&](const log::journal_entry& last) {
+        std::vector<std::byte> block(log::journal_block_header_bytes + log::journal_entry_header_bytes);
+        const auto batch = last.batches.first(protocol::peek_batch_size(last.batches).value());
+        log::encode_journal_entry_header(&block[log::journal_block_header_bytes], {id, end, 0, batch});
+        block.insert(block.end(), batch.begin(), batch.end());
+        protocol::mutable_batch(mutable_bytes(block).last(batch.size())).set_base_offset(end);
+        log::seal_journal_block(block, 1, 0);
+        (void)log::replace_file(disk, "/data/" + log::journal_file_name(0, 0), block, true);
+        return false;
+      });
+    }
+  }
+};
+
 template <class Mistake>
 std::unique_ptr<mistake> disk_mistake() {
   return std::make_unique<Mistake>();
@@ -181,6 +208,8 @@ constexpr plant disk_plants[] = {
      disk_mistake<confused<confusion::shutdowns_are_clean>>},
     {"forget-directories", "a node takes an empty mount point for its missing data directory", "empty-directories",
      disk_mistake<forgotten_directories>},
+    {"replay-stale-journal", "a log replays a journal entry of an earlier history", "durable-alone",
+     disk_mistake<stale_journal>},
     {"inherit-vote", "who has lost the metadata log goes on voting", "lost-votes", disk_mistake<inherited_vote>},
     {"format-unmounted", "the mount point of a disk that isn't mounted counts as a new disk", "unmounted",
      disk_mistake<new_identities>},

@@ -113,6 +113,8 @@ result<broker::node_options> sim_node::options() {
   }
   // A scenario's checks depend on the replicas that it asks for.
   add(std::array{"default.replication.factor=1", "min.insync.replicas=1"});
+  // So small that a short run reuses its files.
+  add(std::array{"jackdaw.log.journal.max.bytes=524288"});
   add(world_.scenario.settings);
   if (roles_.is_broker) add(world_.scenario.broker_settings);
   if (world_.planted != nullptr) add(world_.planted->settings());

@@ -24,6 +24,7 @@ struct topic_config {
   std::int64_t file_delete_delay_ms = 60000;
   std::int64_t flush_messages = 9223372036854775807;
   std::int64_t flush_ms = 9223372036854775807;
+  bool write_caching = false;  // the high watermark does not wait for the disk
   std::int32_t index_interval_bytes = 4096;
   std::int64_t max_compaction_lag_ms = 9223372036854775807;
   std::int64_t min_compaction_lag_ms = 0;

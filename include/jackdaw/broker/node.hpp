@@ -61,6 +61,7 @@ struct node_options {
   unique_function<void(const connection_rates&)> connection_rates_changed = {};
   std::shared_ptr<const import_mode> kafka_import = {};  // as in server_info; requires a single shard
   std::shared_ptr<audit::sink> audit = {};               // as in server_info
+  journal_host journals = {};
 };
 
 //   open ---> start ... ready ---> stop ... done ---> (threads end) ---> close

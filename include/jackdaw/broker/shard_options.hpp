@@ -44,6 +44,13 @@ struct shown_certificate {
 
 inline constexpr std::size_t task_memory_bytes_default = 64 << 20;
 
+// What the journals need from the process.
+struct journal_host {
+  std::uint32_t salt = 0;  // clients cannot predict it
+  // Blocks a worker until that time, and returns the present one. Empty: journal writes are never delayed.
+  std::function<time_point(time_point)> wait_until;
+};
+
 // Immutable once the shards run; shared by all of them.
 struct server_info {
   broker_config config;
@@ -75,6 +82,7 @@ struct server_info {
   std::shared_ptr<audit::sink> audit;               // null if the audit log is disabled
   // The memory of each cache or background job that has no setting for it. Lower in a small container.
   std::size_t task_memory_bytes = task_memory_bytes_default;
+  journal_host journals{};
 
   // For decompressing one record, which schema validation holds whole: 3/8 of a small container.
   std::size_t record_memory_bytes() const noexcept { return 6 * task_memory_bytes; }

@@ -60,6 +60,7 @@ class storage {
   std::size_t directory_count() const noexcept { return directories_.size(); }
   const std::string& directory_path(std::size_t i) const noexcept { return directories_[i]->path(); }
   const uuid& directory_id(std::size_t i) const noexcept { return directories_[i]->meta().directory_id; }
+  log::recovered_journal& earlier_journal(std::size_t i) const noexcept { return directories_[i]->earlier_journal(); }
   // The ids of directories that haven't failed.
   std::vector<uuid> usable_directories() const;
   bool was_clean(std::size_t i) const noexcept { return directories_[i]->was_clean(); }
@@ -155,6 +156,8 @@ class storage {
   // The directories that were removed or replaced since they were opened, or, of `suspects`, that can't be written to.
   // On a worker thread (class bulk), every few seconds, until close_clean.
   std::vector<directory_failure> check_directories(const std::vector<std::size_t>& suspects) const;
+  // Deletes the journals of earlier runs that all logs have replayed. As check_directories().
+  void remove_replayed_journals() const;
   // errc::io if the directory was removed or replaced since it was opened: a log that is made there now would be
   // hidden, or gone, once the disk is back. On a worker.
   result<void> check_place(std::size_t directory) const { return directories_[directory]->check(); }

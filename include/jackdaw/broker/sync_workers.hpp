@@ -17,10 +17,10 @@ inline std::size_t syncs_of_a_disk(const broker_config& config) {
   return std::max<std::size_t>(1, threads / std::max<std::size_t>(1, config.log_dirs.size()));
 }
 
-// Enough for the syncs of all directories, and some for repairs and cuts: none waits for another disk.
+// Enough for the syncs and journals of all directories, and some for repairs and cuts: none waits for another disk.
 inline std::size_t sync_threads(const broker_config& config) {
   constexpr std::size_t others = 2;
-  return syncs_of_a_disk(config) * config.log_dirs.size() + others;
+  return (syncs_of_a_disk(config) + 1) * config.log_dirs.size() + others;
 }
 
 }  // namespace jackdaw::broker

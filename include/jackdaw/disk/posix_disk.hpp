@@ -9,6 +9,7 @@ class posix_disk final : public log::disk {
  public:
   result<std::shared_ptr<log::file>> open(const std::string& path, log::open_mode mode) override;
   result<std::shared_ptr<log::file>> open_for_scan(const std::string& path, log::scan_source source) override;
+  result<std::shared_ptr<log::file>> open_direct(const std::string& path) override;
   result<std::shared_ptr<log::file>> create_unnamed(const std::string& directory) override;
   result<std::vector<log::directory_entry>> list(const std::string& directory) override;
   result<void> create_directory(const std::string& path) override;

@@ -99,6 +99,9 @@ class disk {
   virtual result<std::shared_ptr<file>> open_for_scan(const std::string& path, scan_source /*source*/) {
     return open(path, open_mode::read_existing);
   }
+  // Creates the file if necessary. Its writes bypass the page cache where the file system allows that, so their memory,
+  // position and size must be multiples of 4 KiB. They still need a sync.
+  virtual result<std::shared_ptr<file>> open_direct(const std::string& path) { return open(path, open_mode::create); }
   // A new file without a name on the directory's file system. It is deleted when it is closed, also by a crash.
   virtual result<std::shared_ptr<file>> create_unnamed(const std::string& /*directory*/) {
     return fail(errc::unsupported, "this disk has no unnamed files");

@@ -10,6 +10,7 @@
 #include "jackdaw/base/result.hpp"
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/log/disk.hpp"
+#include "jackdaw/log/journal_ids.hpp"
 #include "jackdaw/log/log_config.hpp"
 #include "jackdaw/log/producers.hpp"
 
@@ -33,6 +34,7 @@ struct flush_job {
   std::uint64_t sequence = 0;       // the log's count of changes to be synced
   std::uint32_t truncations = 0;
   bool has_metadata = false;     // partition.metadata is among `files`
+  journal_mark mark;             // of `end`
   std::optional<error> failure;  // a segment could not be opened, so the job fails
 
   bool empty() const noexcept { return replacements.empty() && files.empty() && directories.empty() && !failure; }
@@ -93,6 +95,7 @@ struct repair_job {
 
   std::string directory;  // the log's
   std::vector<range> ranges;
+  journal_id journal;                  // its entries replace lost batches
   std::vector<txn_entry> txn_entries;  // rising; nothing may follow the last of a file
   std::vector<std::string> directories;
   offset end = no_offset;

@@ -20,5 +20,7 @@ struct batch_after_gap {
 // Nothing unless the active segment's last batch follows a gap: the next segment's base offset confirms any other
 // segment's. Waits for the disk.
 std::optional<batch_after_gap> find_last_batch_after_gap(partition_log& log, offset checkpointed_high_watermark);
+// Nothing if the active segment is empty or corrupt. Waits for the disk.
+std::optional<std::uint32_t> last_batch_crc(partition_log& log);
 
 }  // namespace jackdaw::log

@@ -15,6 +15,7 @@
 #include "jackdaw/log/disk.hpp"
 #include "jackdaw/log/offset_checkpoint.hpp"
 #include "jackdaw/log/orphans.hpp"
+#include "jackdaw/log/recovered_journal.hpp"
 
 namespace jackdaw::log {
 
@@ -110,9 +111,11 @@ class log_directory {
   offset_checkpoint& high_watermarks() noexcept { return high_watermarks_; }
   // How far each log is compacted.
   offset_checkpoint& cleaned() noexcept { return cleaned_; }
+  // Thread-safe.
+  recovered_journal& earlier_journal() noexcept { return earlier_journal_; }
 
-  // After all logs are closed and the workers have stopped: writes the checkpoints and the clean-shutdown marker, waits
-  // for the disk, and releases the lock.
+  // After all logs are closed and the workers have stopped: deletes the journal, writes the checkpoints and the
+  // clean-shutdown marker, waits for the disk, and releases the lock.
   result<void> close_clean(broker_epoch epoch);
 
  private:
@@ -134,6 +137,7 @@ class log_directory {
   offset_checkpoint log_starts_;
   offset_checkpoint high_watermarks_;
   offset_checkpoint cleaned_;
+  recovered_journal earlier_journal_{disk_, path_};
 };
 
 }  // namespace jackdaw::log

@@ -53,6 +53,7 @@ struct open_options {
   bool keeps_corrupt_batches = false;
   // A replica or a backup can have the records. Missing first segments then count as lost instead of deleted.
   bool may_have_copies = false;
+  const recovered_journal* journal = nullptr;  // of the log directory; without it, nothing is replayed
 };
 
 // What opening a log found and did. The caller logs it when `notable()`.

@@ -104,6 +104,8 @@ enum class metric : std::uint16_t {
   replica_min_fetch_rate,
   log_flush_time,
   log_flush_failures,
+  journal_bytes,
+  journal_failures,
   compactions,
   compaction_read_bytes,
   compaction_freed_bytes,

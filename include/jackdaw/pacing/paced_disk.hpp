@@ -47,6 +47,7 @@ class paced_disk final : public log::disk {
   result<std::shared_ptr<log::file>> open_for_scan(const std::string& path, log::scan_source source) override {
     return inner_.open_for_scan(path, source);
   }
+  result<std::shared_ptr<log::file>> open_direct(const std::string& path) override { return inner_.open_direct(path); }
   // These are caches, which are often deleted before the kernel would write them.
   result<std::shared_ptr<log::file>> create_unnamed(const std::string& directory) override {
     return inner_.create_unnamed(directory);

@@ -22,6 +22,14 @@ inline constexpr std::uint32_t windowed_fetch_tag = 10'000;
 // Empty. In a request: the follower's broker is writing at a high rate, so load can explain its delays.
 inline constexpr std::uint32_t busy_follower_tag = 10'002;
 
+// In a request, with the layout of entry_values: each partition's stored_position. Absent if the follower has nothing
+// that waits for its disk.
+inline constexpr std::uint32_t stored_positions_tag = 10'003;
+struct stored_position {
+  offset end{INT64_MAX};  // the follower acknowledges only the records below it
+  bool is_reserved = false;
+};
+
 // In a response.
 struct window_status {
   static constexpr std::uint32_t tag = 10'000;
@@ -68,8 +76,8 @@ class entry_values {
     field.back() = std::byte{flag};
   }
 
-  explicit entry_values(const tagged_fields& tags) noexcept {
-    if (const auto* found = tags.find(tag)) left_ = found->value;
+  explicit entry_values(const tagged_fields& tags, std::uint32_t number = tag) noexcept {
+    if (const auto* found = tags.find(number)) left_ = found->value;
   }
   // Returns `value` unchanged if the sender has no such field.
   template <class Value>

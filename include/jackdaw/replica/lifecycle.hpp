@@ -84,7 +84,7 @@ constexpr operation_set blockers_of(operation next) noexcept {
     case produce: return {batch_check, directory_switch, handover};
     case append:
     case batch_check: return {batch_check, directory_switch};
-    // A follower's next fetch acknowledges its records, so it waits for their sync.
+    // A leader of the previous release takes the next fetch offset as the acknowledgement.
     case replicate: return {batch_check, directory_switch, truncation, failed_sync, recovery, required_sync};
     case roll: return {batch_check, directory_switch, truncation, failed_sync};
     case role_change: return {truncation};

@@ -80,6 +80,7 @@ class final_upload {
     timestamp_ms now;
     std::uint64_t random = 0;
     upload_pacer pace{};
+    const log::recovered_journal* journal = nullptr;  // of the log directory
   };
 
   final_upload(log::disk& disk, std::string directory, deleted_log deleted);
@@ -97,7 +98,7 @@ class final_upload {
 
  private:
   result<void> take_step(object_store& store, const context& with);
-  result<void> open_log(timestamp_ms now);
+  result<void> open_log(const context& with);
   result<void> find_uploaded_records(object_store& store, const log_location& where, std::uint64_t random);
   result<void> upload_segment(object_store& store, log_location where, const context& with);
 

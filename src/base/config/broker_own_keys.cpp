@@ -119,10 +119,15 @@ constexpr key_row broker_own_table[] = {
      "topics. Set it dynamically for all brokers, so that dedicated controllers also apply it."},
     {"jackdaw.log.format", &broker_config::log_format, "text", one_of("text,json"), read_only, low, honoured, "",
      "Format of the server log: plain text, or one JSON object per line."},
+    {"jackdaw.log.journal.max.bytes", int64, "1073741824", at_least(0), read_only, low, honoured, "",
+     "Maximum size of each log directory's journal, which also stays below 2 % of its volume. With 0, each partition "
+     "syncs its own segment, which is slower and equally safe."},
     {"jackdaw.log.level", &broker_config::log_level, "info", one_of("trace,debug,info,warn,error"), read_only, low,
      honoured, "", "Minimum level of messages in the server log."},
     {"jackdaw.log.retention.from.arrival", boolean, "true", any, cluster_wide, medium, honoured, "",
      "Default for the topic config `jackdaw.retention.from.arrival`."},
+    {"jackdaw.log.write.caching", boolean, "false", any, cluster_wide, high, honoured, "",
+     "Default for the topic config `jackdaw.write.caching`."},
     {"jackdaw.memory.connection.bytes", &broker_config::memory_connection_bytes, "33554432", at_least(65536), read_only,
      medium, honoured, "",
      "Memory limit for the requests and responses of one connection. At the limit, the broker stops reading from the "

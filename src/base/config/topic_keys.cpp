@@ -87,6 +87,10 @@ constexpr key_row topic_table[] = {
      "", internal},
     {"jackdaw.schema.validation", string, "id", one_of("id,payload"), cluster_wide, medium, honoured, "",
      "Depth of schema validation: `id` checks the schema ID; `payload` also validates the data against the schema."},
+    {"jackdaw.write.caching", &topic_config::write_caching, "false", any, cluster_wide, high, honoured, "",
+     "Whether records are acknowledged and visible to consumers before they are on disk, as in Kafka. With `true`, a "
+     "power failure can lose acknowledged records and tear transactions.",
+     "jackdaw.log.write.caching"},
     {"leader.replication.throttled.replicas", list, "", throttled_replicas, cluster_wide, medium, honoured, "",
      "Replicas to which `leader.replication.throttled.rate` applies. `*` selects all replicas."},
     {"local.retention.bytes", &topic_config::local_retention_bytes, "-2", at_least(-2), cluster_wide, medium, honoured,

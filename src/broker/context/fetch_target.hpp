@@ -17,9 +17,10 @@ struct fetch_target {
   leader_epoch last_fetched_epoch;
   std::int32_t max_bytes = 0;
   offset fetch_offset;
-  offset log_start{-1};       // of the follower's own log
-  std::int64_t fetch_id = 0;  // orders a follower's positions; 0 if it has sent none
-  bool is_ahead = false;      // the leader has chosen the fetch offset, so it acknowledges nothing
+  offset log_start{-1};          // of the follower's own log
+  std::int64_t fetch_id = 0;     // orders a follower's positions; 0 if it has sent none
+  offset stored_end{INT64_MAX};  // the follower does not acknowledge the records from here on yet
+  bool is_ahead = false;         // the leader has chosen the fetch offset, so it acknowledges nothing
 
   bool operator==(const fetch_target&) const = default;
 };

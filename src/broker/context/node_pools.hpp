@@ -24,6 +24,7 @@ class checked_passwords;
 
 namespace jackdaw::broker {
 
+class journal_queue;
 class quota_meters;
 struct server_info;
 
@@ -74,6 +75,7 @@ struct node_pools {
   static constexpr std::size_t opening_units = 2;
   shared_budget log_openings;
 
+  std::vector<std::shared_ptr<journal_queue>> journals;  // by data directory
   // By data directory, followed by that of the metadata log. Never null.
   std::vector<std::shared_ptr<writeback::device>> devices;
 

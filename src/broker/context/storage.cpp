@@ -179,6 +179,12 @@ std::vector<storage::directory_failure> storage::check_directories(const std::ve
   return failures;
 }
 
+void storage::remove_replayed_journals() const {
+  for (std::size_t i = 0; i < directories_.size(); ++i) {
+    if (!is_failed(i)) earlier_journal(i).remove_if_unused();
+  }
+}
+
 result<void> storage::take_directory(std::unique_ptr<log::log_directory> opened) {
   if (opened->path() == metadata_path_) metadata_index_ = directories_.size();
   directories_.push_back(std::move(opened));

@@ -24,8 +24,10 @@ task<> directory_watch::check_directories() {
   std::vector<std::size_t> checked;
   do {
     checked.assign(suspects_.begin(), suspects_.end());
-    const auto failures =
-        co_await on_worker(shard_, work_class::bulk, [&] { return data->check_directories(checked); });
+    const auto failures = co_await on_worker(shard_, work_class::bulk, [&] {
+      data->remove_replayed_journals();
+      return data->check_directories(checked);
+    });
     on_checked(checked, failures);
   } while (!std::includes(checked.begin(), checked.end(), suspects_.begin(), suspects_.end()));
 }

@@ -44,6 +44,7 @@ result<std::unique_ptr<node>> node::open(node_options options, log::disk& d, nod
   info->link_schemas = std::move(options.link_schemas);
   info->kafka_import = std::move(options.kafka_import);
   info->audit = std::move(options.audit);
+  info->journals = std::move(options.journals);
   info->config = std::move(options.config);
   info->pools = std::make_shared<node_pools>(
       *info, [&host](shard_id id, unique_function<void()> task) { host.run_at(id, std::move(task)); });

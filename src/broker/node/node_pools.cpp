@@ -3,9 +3,12 @@
 #include <algorithm>
 
 #include "clients/quota_meters.hpp"
+#include "context/journal_queue.hpp"
 #include "disk_jobs.hpp"
 #include "features.hpp"
+#include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/broker/shard_options.hpp"
+#include "jackdaw/broker/storage.hpp"
 #include "jackdaw/broker/sync_workers.hpp"
 #include "jackdaw/security/login_history.hpp"
 
@@ -48,6 +51,14 @@ node_pools::node_pools(const server_info& server, post_function post)
   }
   set_limits(server.config.dynamic, {});
   append_allowances = std::vector<append_allowance>(syncs.size());
+  const auto journal_bytes = setting<std::int64_t>(server.config, "jackdaw.log.journal.max.bytes");
+  const auto salt = server.journals.salt ^ static_cast<std::uint32_t>(server.incarnation.low);
+  for (std::size_t i = 0; i < syncs.size(); ++i) {
+    journals.push_back(std::make_shared<journal_queue>(
+        std::make_unique<log::journal>(server.storage->disk(), server.storage->directory_path(i), salt,
+                                       static_cast<std::uint64_t>(journal_bytes)),
+        server.journals.wait_until));
+  }
 }
 
 void node_pools::set_limits(const dynamic_config& settings, time_point now) {

@@ -269,6 +269,12 @@ void shard::start(unique_function<void(result<void>)> ready) {
   }
   start_housekeeping(*state_);
   JD_ASSERT(!state_->metadata);
+  for (std::size_t i = 0; i < state_->storage().directory_count(); ++i) {
+    for (const auto& path : state_->storage().earlier_journal(i).corrupt_files()) {
+      state_->log(log_level::error, "Journal is corrupt (path=" + path +
+                                        "): partitions without another replica may have lost their last records");
+    }
+  }
   for (const auto& why : state_->storage().failed_at_start())
     state_->log(log_level::error, "Data directory failed at startup; its replicas are offline: " + to_string(why));
   if (state_->storage().failed_count() == 0 && state_->storage().is_one_away()) {

@@ -8,6 +8,7 @@
 #include "context/shard_context.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/log/handover.hpp"
+#include "jackdaw/log/journaled_log.hpp"
 #include "jackdaw/log/local_retention.hpp"
 #include "jackdaw/log/lost_start.hpp"
 #include "jackdaw/log/outlook.hpp"
@@ -104,6 +105,8 @@ partition::partition(partition_host& host, opened_log opened)
       high_watermark_(
           std::max(std::min(opened.high_watermark, log_->log_end_offset()), log_->local_log_start_offset())),
       unflushed_{0, host.shard.now.wall},
+      // Opening has synced the log, unless that failed.
+      stored_end_(log_->needs_repair() ? log_->recovery_point() : log_->log_end_offset()),
       traffic_(std::move(opened.traffic)) {
   after_replay();
 }
@@ -117,6 +120,7 @@ partition::~partition() {
 void partition::after_replay() {
   const auto end = log_->log_end_offset();
   high_watermark_ = std::min(high_watermark_, end);
+  stored_end_ = log_->size_bytes() == 0 ? end : std::min(stored_end_, end);
   log_->high_watermark_moved(std::min(high_watermark(), end));
   health_.missing().truncate(end);
   readers_.unseen.clear();
@@ -332,6 +336,7 @@ log::append_outcome partition::append(mutable_bytes records, const log::append_o
   unflushed_.unflushed_messages += std::max(outcome.records, 1);
   const auto flush = log::decide_flush(log_->config(), unflushed_, options.now);
   if (flush == log::flush_decision::now) must_sync_to_ = log_->log_end_offset();
+  note_stored(no_offset);
   host_.on_append(*this, outcome.records, records.size(), flush);
   return outcome;
 }
@@ -441,8 +446,29 @@ void partition::after_truncation(const result<void>& outcome) {
 
 // ---- durability
 
+void partition::note_stored(offset durable_end) noexcept {
+  const bool is_cached = log_->config().write_caching && !awaits_sync();
+  stored_end_ = is_cached ? log_->log_end_offset() : std::max(stored_end_, durable_end);
+}
+
+std::optional<log::journal_range> partition::begin_journal_write(std::uint32_t limit_bytes,
+                                                                 const log::journal_pin& pin) {
+  host_.use_files(*this);
+  return log::take_journal_range(*log_, limit_bytes, pin);
+}
+
+bool partition::end_journal_write(const log::journal_range& range) {
+  const bool is_durable = log::journal_range_done(*log_, range);
+  if (is_durable) note_stored(range.end);
+  return is_durable;
+}
+
 log::flush_job partition::begin_flush() {
   host_.use_files(*this);
+  // A topic whose every write is flushed has no use for the journal.
+  const auto& config = log_->config();
+  if (!config.write_caching && config.flush_messages > 1 && has_unstored_records())
+    log::enter_journal(*log_, log::journal_id{host_.shard.random.next() | 1U});
   return log_->prepare_flush();
 }
 
@@ -452,13 +478,18 @@ void partition::end_flush(const log::flush_job& job, const result<void>& outcome
   // If another operation on these files has failed meanwhile, this success says nothing about them.
   if (log_->needs_repair()) return;
   unflushed_ = {std::max<std::int64_t>(0, log_->log_end_offset() - log_->recovery_point()), host_.shard.now.wall};
-  if (job.end >= must_sync_to_ && job.truncations == log_->truncations()) must_sync_to_ = offset{0};
+  if (job.truncations != log_->truncations()) return;
+  if (job.end >= must_sync_to_) must_sync_to_ = offset{0};
+  note_stored(job.end);
 }
 
 bool partition::end_recovery(const log::repair_job& job, const result<log::repair_job::outcome>& outcome) {
   const bool is_done = outcome && log_->repair_done(job, *outcome) && !log_->needs_repair();
   must_sync_to_ = offset{0};
-  if (is_done) unflushed_ = {0, host_.shard.now.wall};
+  if (is_done) {
+    unflushed_ = {0, host_.shard.now.wall};
+    note_stored(log_->log_end_offset());
+  }
   after_replay();
   report_unreplayed(*this);
   return is_done;
@@ -471,6 +502,7 @@ awaited_leases partition::replace_log(std::unique_ptr<log::partition_log> copy, 
   log::inherit(*log_, *old);
   unflushed_ = {0, host_.shard.now.wall};
   must_sync_to_ = offset{0};
+  stored_end_ = log_->log_end_offset();
   update_log_start();  // it may have been lowered during the copy
   host_.on_offsets_changed(*this);
   wake();

@@ -19,6 +19,7 @@
 #include <vector>
 
 #include "context/partition_key.hpp"
+#include "jackdaw/log/journal.hpp"
 #include "jackdaw/log/log_directory.hpp"
 #include "jackdaw/log/partition_log.hpp"
 #include "jackdaw/log/verified_read.hpp"
@@ -209,12 +210,20 @@ class partition {
     return std::forward<F>(change)(*log_);
   }
 
-  // ---- durability (flush_rounds)
+  // ---- durability (flush_rounds, journal_rounds)
+  // The records below it count for the high watermark: they are on disk, or were appended with write caching.
+  offset stored_end() const noexcept { return stored_end_; }
+  bool has_unstored_records() const noexcept { return stored_end_ < log_->log_end_offset(); }
+  // The same for acks=1.
+  offset written_end() const noexcept { return awaits_sync() ? stored_end_ : log_->log_end_offset(); }
   // The topic's flush settings require a sync before the last records count as stored.
   bool awaits_sync() const noexcept { return must_sync_to_ != offset{0}; }
   timestamp_ms flush_due() const noexcept { return log::flush_due(log_->config(), unflushed_); }
   log::flush_job begin_flush();
   void end_flush(const log::flush_job& job, const result<void>& outcome);
+  // As in log/journaled_log.hpp.
+  std::optional<log::journal_range> begin_journal_write(std::uint32_t limit_bytes, const log::journal_pin& pin);
+  bool end_journal_write(const log::journal_range& range);
   result<log::repair_job> begin_recovery() { return log_->prepare_repair(); }
   // Can lower the log end offset. True if the log accepts writes again.
   bool end_recovery(const log::repair_job& job, const result<log::repair_job::outcome>& outcome);
@@ -277,6 +286,7 @@ class partition {
   void set_role(role_state next);
   void drop_unused_epoch();
   void after_replay();
+  void note_stored(offset durable_end) noexcept;
   log::truncation_job begin_truncation(log_truncation& wanted);
   result<void> end_truncation(log::truncation_job job, const result<void>& outcome, const log_truncation& wanted);
   void after_truncation(const result<void>& outcome);
@@ -295,6 +305,7 @@ class partition {
   offset source_start_{0};
   log::flush_state unflushed_;
   offset must_sync_to_{0};
+  offset stored_end_;
   replica::health health_;
 
   std::shared_ptr<leased_log> leases_;  // null until the first lease

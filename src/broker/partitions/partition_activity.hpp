@@ -73,8 +73,9 @@ struct partition_activity {
   topic_traffic topics;
   using metric = metrics::metric;
   metrics::counters_of<metric::isr_shrinks, metric::isr_expands, metric::unclean_elections, metric::leader_changes,
-                       metric::failovers, metric::log_flush_failures, metric::compactions,
-                       metric::compaction_read_bytes, metric::compaction_freed_bytes, metric::corrupt_ranges_found>
+                       metric::failovers, metric::log_flush_failures, metric::journal_bytes, metric::journal_failures,
+                       metric::compactions, metric::compaction_read_bytes, metric::compaction_freed_bytes,
+                       metric::corrupt_ranges_found>
       changes;
   metrics::time_histogram flushes;
 

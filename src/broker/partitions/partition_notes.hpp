@@ -42,6 +42,13 @@ class flush_notes {
   bool is_queued = false;       // for a worker
 };
 
+class journal_notes {
+  friend class journal_rounds;
+  bool is_wanted = false;
+  // With which the partition is in its directory's list for checkpoints.
+  std::optional<std::pair<std::size_t, std::uint64_t>> listed;
+};
+
 class file_notes {
   friend class file_budget;
   budget_lease slot;      // held if used since its files were last let go of: some may be open
@@ -67,6 +74,7 @@ class append_notes {
 
 struct partition_notes {
   flush_notes flushing;
+  journal_notes journal;
   file_notes files;
   checkpoint_notes checkpoints;
   comparison_notes comparison;

@@ -24,7 +24,10 @@ partition_store::partition_store(shard_context& context, partition_events& event
                   {[this](partition& p) { roles_.mark_unwritable(p); },
                    [this](const partition_key& key) { lost_.cannot_write(key); },
                    [this](partition& p) { roles_.writable_again(p); }, [this] { opener_.open_followed(); }}),
-      flushes_(shard, table_, files_, roles_, progress_, [this] { end_of_batch(); }),
+      flushes_(
+          shard, table_, files_, roles_, progress_, [this](partition& p) { on_stored(p); }, [this] { end_of_batch(); }),
+      journal_(
+          shard, table_, flushes_, [this](partition& p) { on_stored(p); }, [this] { end_of_batch(); }),
       opener_(*this, events, table_, configs_, roles_, progress_, flushes_, lost_,
               [this](std::size_t directory, const log::topic_partition& name, const uuid& topic) {
                 changes_.discard_directory(directory, name, topic);
@@ -48,12 +51,18 @@ partition_store::partition_store(shard_context& context, partition_events& event
 
 void partition_store::on_append(partition& p, std::int32_t records, std::size_t bytes, log::flush_decision flush) {
   flushes_.on_appended(p, flush);
+  journal_.want(p);
   shard.monitor().count_appended(shard.id(), bytes);
   if (p.as_leading() == nullptr) return progress_.follower_appended(p, static_cast<std::int64_t>(bytes));
   table_.activity().topics.count(p.traffic(), {.bytes_in = bytes, .records_in = static_cast<std::uint64_t>(records)},
                                  shard.now.steady);
-  progress_.appended(p, static_cast<std::int64_t>(bytes), !p.awaits_sync());
+  progress_.appended(p, static_cast<std::int64_t>(bytes));
   roles_.appended(p);
+}
+
+void partition_store::on_stored(partition& p) {
+  journal_.want(p);
+  p.is_following() ? steps_.stored(p) : progress_.stored(p);
 }
 
 void partition_store::on_offsets_changed(partition& p) {
@@ -62,6 +71,7 @@ void partition_store::on_offsets_changed(partition& p) {
 }
 
 void partition_store::make_durable(partition& p) {
+  journal_.want(p);
   if (p.log().wants_flush()) flushes_.want(p);
   if (p.log().needs_repair()) flushes_.recover(p.key());
 }
@@ -111,6 +121,7 @@ void partition_store::end_of_batch() {
   unwritable_.end_of_batch();
   reads_.end_of_batch();
   files_.keep([this](partition& p) { flushes_.want(p); });
+  journal_.begin();
   flushes_.begin();
   steps_.end_of_batch();
 }
@@ -170,6 +181,7 @@ void partition_store::close(unique_function<void()> done) {
   steps_.close();
   unwritable_.close();
   flushes_.close();
+  journal_.close();
   end_of_batch();
   shard.tasks.spawn(then_call(close_logs(), std::move(done)));
 }

@@ -28,6 +28,7 @@
 #include "partitions/requests/record_deletions.hpp"
 #include "partitions/storage/file_budget.hpp"
 #include "partitions/storage/flush_rounds.hpp"
+#include "partitions/storage/journal_rounds.hpp"
 #include "partitions/storage/log_cleaner.hpp"
 #include "partitions/storage/log_housekeeping.hpp"
 #include "partitions/storage/log_mover.hpp"
@@ -181,6 +182,7 @@ class partition_store final : private partition_host {
   void resume_later(const partition_key& key) override;
   bool is_handing_over(const partition& p) const override { return handovers_.holds(p); }
 
+  void on_stored(partition& p);
   void resume_waiting(const partition_key& key);
   task<> end_work();
   task<> close_logs();
@@ -198,6 +200,7 @@ class partition_store final : private partition_host {
   partition_roles roles_;
   unwritable_logs unwritable_;
   flush_rounds flushes_;
+  journal_rounds journal_;
   partition_opener opener_;
   log_housekeeping housekeeping_;
   log_mover mover_;

@@ -181,7 +181,9 @@ task<result<void>> final_uploader::upload(kept_log* kept) {
   }
   const upload_demand demand{shard_.now.steady + interval, 0};
   auto slot = co_await acquire_upload_slot(shard_, demand, &is_stopped_);
-  const tier::final_upload::context with{roots, shard_.node_id(), shard_.now.wall, shard_.random.next(), slot.pacer()};
+  const tier::final_upload::context with{roots,           shard_.node_id(),
+                                         shard_.now.wall, shard_.random.next(),
+                                         slot.pacer(),    &shard_.storage().earlier_journal(kept->directory)};
   const auto bytes_before = upload.uploaded_bytes();
   const store_job advance = [&](tier::object_store& store) { return upload.advance(store, with); };
   const auto outcome = co_await run_store_job(shard_, work_class::remote_write, advance);

@@ -232,6 +232,7 @@ std::vector<std::string> node_arguments(const cluster& c, const node& n, const s
       "jackdaw.shards=1",
       "jackdaw.disk.threads=4",
   };
+  if (options.dir.empty()) settings.emplace_back("jackdaw.log.write.caching=true");     // the data is deleted at exit
   settings.insert(settings.end(), options.overrides.begin(), options.overrides.end());  // the last value applies
   settings.push_back(protocol_map_setting(c));
   for (auto& setting : settings) setting.insert(0, "--override=");

@@ -5,7 +5,9 @@
 #include <tuple>
 
 #include "directory_listing.hpp"
+#include "jackdaw/log/journaled_log.hpp"
 #include "jackdaw/log/partition_log.hpp"
+#include "jackdaw/log/recovered_journal.hpp"
 #include "jackdaw/log/snapshot_rewind.hpp"
 #include "jackdaw/metadata/image.hpp"
 #include "producer_retries.hpp"
@@ -137,7 +139,8 @@ struct export_check {
 };
 
 // Returns whether the log has lost records.
-result<bool> recover_log(log::disk& d, const listed_log& one, const metadata::image& image, timestamp_ms now) {
+result<bool> recover_log(log::disk& d, const listed_log& one, const metadata::image& image, timestamp_ms now,
+                         log::recovered_journal& journal) {
   const auto* topic = topic_of(one, image);
   if (topic == nullptr || one.files.segments.empty()) return false;
   auto config = std::make_shared<log::log_config>();
@@ -157,11 +160,13 @@ result<bool> recover_log(log::disk& d, const listed_log& one, const metadata::im
                                           .cleaned_to = one.offsets.cleaned_to,
                                           .now = now,
                                           .must_exist = true,
-                                          .has_remote_records = remote != nullptr && !remote->ranges.empty()},
+                                          .has_remote_records = remote != nullptr && !remote->ranges.empty(),
+                                          .journal = &journal},
                                          &report);
   if (!opened) return opened.error();
   if (auto repaired = (*opened)->repair_now(); !repaired) return repaired.error();
   if (auto closed = (*opened)->close(true); !closed) return closed.error();
+  journal.release(log::journal_id_of(**opened));
   return report.damaged_below_recovery_point || !report.quarantined.empty() ||
          (*opened)->log_end_offset() < one.offsets.high_watermark;
 }
@@ -224,16 +229,19 @@ result<findings> recover_partitions(log::disk& d, const std::vector<std::string>
   for (const auto& path : directories) {
     auto listing = partitions::list_for_export(d, path);
     if (!listing) return listing.error();
+    log::recovered_journal journal(d, path);
+    if (auto loaded = journal.load(listing->is_clean); !loaded) return loaded.error();
     std::vector<std::string> lost(listing->logs.size());
     auto recovered =
         partitions::for_each_log(d, *listing, [&](partitions::listed_log& one, std::size_t i) -> result<void> {
           if (listing->is_clean && !one.files.has_failed_sync) return {};
-          const auto has_lost = partitions::recover_log(d, one, image, now);
+          const auto has_lost = partitions::recover_log(d, one, image, now, journal);
           if (!has_lost) return has_lost.error();
           if (*has_lost) lost[i] = one.path;
           return {};
         });
     if (!recovered) return recovered.error();
+    if (auto closed = journal.close(); !closed) return closed.error();
     std::erase(lost, std::string());
     incomplete.insert(incomplete.end(), lost.begin(), lost.end());
   }

@@ -78,6 +78,7 @@ void fetch_operation::update_session() {
   order_.clear();
   std::size_t named = 0;
   protocol::entry_values orders(request_.unknown_tags);
+  protocol::entry_values stored(request_.unknown_tags, protocol::stored_positions_tag);
   if (!incremental_) order_.reserve(session_->size());
   for (const auto& topic : request_.topics) {
     if (topic.partitions.empty()) continue;
@@ -86,8 +87,10 @@ void fetch_operation::update_session() {
     const bool is_denied = !incremental_ && !of.entries.empty() && !may_read(of.name);  // idle rows are not read
     for (const auto& p : topic.partitions) {
       const auto order = orders.next(protocol::fetch_order{});
-      const fetch_target target{topic.topic_id,        p.partition,    p.current_leader_epoch, p.last_fetched_epoch,
-                                p.partition_max_bytes, p.fetch_offset, p.log_start_offset,     order.fetch_id};
+      const fetch_target target{
+          topic.topic_id,       p.partition,           p.current_leader_epoch,
+          p.last_fetched_epoch, p.partition_max_bytes, p.fetch_offset,
+          p.log_start_offset,   order.fetch_id,        stored.next(protocol::stored_position{}).end};
       if (order.only_acknowledges && take_acknowledgement(topic, target)) continue;
       auto& e = session_->put(of, target, by_replica);
       moves_partitions_ = true;
@@ -151,8 +154,8 @@ void fetch_operation::collect_targets() {
   session_->refresh(shard.now.steady);
   session_->take_due(!incremental_, [&](fetch_session::entry& e) {
     const auto error = why_not_read(e);
-    // As any read, one that is ahead reports the follower's position again.
-    if (e.target.is_ahead && e.given_end == no_offset && error == error_code::none)
+    // Every read reports the follower's latest position again.
+    if (e.acknowledged && e.given_end == no_offset && error == error_code::none)
       acknowledgements_.emplace_back(e.slot, *e.acknowledged);
     const offset end = std::exchange(e.given_end, no_offset);
     e.is_armed = may_advance && error == error_code::none && end != no_offset && end == e.target.fetch_offset;

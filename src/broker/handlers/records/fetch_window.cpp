@@ -22,11 +22,14 @@ void end_stream(shard_state& home, std::uint64_t number, session_slot slot) {
 
 }  // namespace
 
-// False if the leader is not ahead, so that the entry is an ordinary fetch offset.
+// False if the leader is neither ahead nor at that offset already, so that the entry is an ordinary fetch offset.
 bool fetch_operation::take_acknowledgement(const protocol::fetch_request::fetch_topic& topic,
                                            const fetch_target& target) {
   auto* e = incremental_ && is_replica() ? session_->find(topic.topic_id, topic.topic, target.partition) : nullptr;
-  if (e == nullptr || !e->acknowledged || why_not_read(*e) != protocol::error_code::none) return false;
+  if (e == nullptr || why_not_read(*e) != protocol::error_code::none) return false;
+  const bool is_there = e->target.fetch_id == target.fetch_id && e->target.fetch_offset == target.fetch_offset;
+  if (!e->target.is_ahead && !is_there) return false;
+  if (!e->acknowledged) e->acknowledged = std::make_unique<fetch_target>();
   *e->acknowledged = target;
   e->acknowledged->topic_id = e->target.topic_id;
   acknowledgements_.emplace_back(e->slot, *e->acknowledged);

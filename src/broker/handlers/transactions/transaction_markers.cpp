@@ -227,14 +227,15 @@ void apply_marker_tag(const write_txn_markers_request& asked, std::vector<marker
   }
 }
 
-// The coordinator does not repeat an acknowledged marker. If a power failure lost an abort marker, the producer's next
-// commit would expose the aborted records. Only this response waits for the sync, not the partition's other writes.
+// The coordinator does not repeat an acknowledged marker. With write caching, a power failure could lose an abort
+// marker, and the producer's next commit would expose the aborted records. Only this response waits for the sync, not
+// the partition's other writes.
 void sync_abort_marker(shard_state& owner, append_job_ptr job, unique_function<void(append_job_ptr)> done) {
   auto& item = job->items.front();
   auto* p = owner.partitions.find_open({item.topic_id, item.partition});
   if (item.error == error_code::none && (p == nullptr || p->as_leading() == nullptr))
     item.error = error_code::not_leader_or_follower;
-  if (item.error != error_code::none) return done(std::move(job));
+  if (item.error != error_code::none || !p->log().config().write_caching) return done(std::move(job));
   job->done = std::move(done);
   owner.partitions.await_flush(*p, std::move(job));
 }

@@ -14,8 +14,9 @@ struct fetch_position {
   leader_epoch last_fetched;
   offset log_start;
   // Matches responses to this fetch, and lets the leader order the positions. The owner keeps it if only `log_start`
-  // changes, or if the leader continues after the records that `from` acknowledges.
+  // or `stored_end` changes, or if the leader continues after the records before `from`.
   std::uint64_t fetch_id = 0;
+  offset stored_end{INT64_MAX};  // the records from here to `from` are not on disk yet
   bool operator==(const fetch_position&) const noexcept = default;
 };
 

@@ -87,6 +87,8 @@ void follower_session::name(protocol::fetch_request& request, std::vector<partit
                             std::int32_t partition_max_bytes) {
   std::sort(wanted.begin(), wanted.end());
   orders_.clear();
+  stored_.clear();
+  bool has_unstored = false;
   auto& topics = request.topics;
   for (const auto& key : wanted) {
     if (topics.empty() || topics.back().topic_id != key.topic_id) topics.emplace_back().topic_id = key.topic_id;
@@ -101,9 +103,14 @@ void follower_session::name(protocol::fetch_request& request, std::vector<partit
     row.last_fetched_epoch = at.last_fetched;
     row.log_start_offset = at.log_start;
     row.partition_max_bytes = partition_max_bytes;
-    protocol::entry_values::append(orders_, static_cast<std::int64_t>(at.fetch_id), e.is_streaming);
+    // Otherwise the leader would send the records again that are on their way.
+    const bool only_acknowledges = e.is_streaming || e.requested_in < last_;
+    protocol::entry_values::append(orders_, static_cast<std::int64_t>(at.fetch_id), only_acknowledges);
+    protocol::entry_values::append(stored_, at.stored_end.value(), false);
+    has_unstored = has_unstored || at.stored_end < at.from;
   }
   if (!orders_.empty()) request.unknown_tags.add({protocol::entry_values::tag, orders_});
+  if (has_unstored) request.unknown_tags.add({protocol::stored_positions_tag, stored_});
 }
 
 void follower_session::answered(std::int32_t session_id) {

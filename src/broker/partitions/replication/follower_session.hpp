@@ -78,6 +78,7 @@ class follower_session {
   std::unordered_map<partition_key, entry, partition_key_hash> entries_;
   std::deque<partition_key> news_;
   std::vector<std::byte> orders_;  // the last request has a view of it
+  std::vector<std::byte> stored_;  // the same
 };
 
 }  // namespace jackdaw::broker

@@ -95,6 +95,12 @@ void follower_steps::resume_later(partition& p) {
   });
 }
 
+// Behind the high watermark, the acknowledgement can go with the next fetch.
+void follower_steps::stored(partition& p) {
+  const auto* f = p.as_following();
+  if (f != nullptr && f->fetch && f->fetch->at.stored_end < p.stored_end() && f->core.lag() == 0) resume_steps(p);
+}
+
 void follower_steps::resume_steps(partition& p) {
   auto* f = p.as_following();
   if (f == nullptr || is_closed_) return;
@@ -157,7 +163,8 @@ void follower_steps::fetch(partition& p, following& f) {
   const bool is_new = last.fetch_id == 0 || last.from != f.out.at || last.last_fetched != last_fetched;
   const auto continued = std::exchange(f.continued_fetch, 0);
   const auto id = !is_new ? last.fetch_id : continued != 0 && f.out.at >= last.from ? continued : ++last_fetch_id_;
-  const partition_fetch wanted{{p.epoch(), f.out.at, last_fetched, p.log().log_start_offset(), id},
+  const auto stored_end = p.stored_end() < f.out.at ? p.stored_end() : offset{INT64_MAX};
+  const partition_fetch wanted{{p.epoch(), f.out.at, last_fetched, p.log().log_start_offset(), id, stored_end},
                                quotas_of(p, f, is_new)};
   // The replica may join the ISR, or its throttle may be removed, while it is queued.
   if (wanted.quotas.any()) resume_at(p, f, shard_.now.steady + std::chrono::seconds(1));

@@ -41,6 +41,8 @@ class follower_steps {
   void end(partition& p);
   // Takes the next step in a later turn. A fetch then reports the current log start offset.
   void resume_later(partition& p);
+  // Acknowledges the records up to partition::stored_end().
+  void stored(partition& p);
   void end_of_batch() { fetchers_.end_of_batch(); }
   replica_fetchers& fetchers() noexcept { return fetchers_; }
   std::optional<double> least_requests_per_second(time_point now) { return fetchers_.least_requests_per_second(now); }

@@ -28,7 +28,8 @@ std::int64_t count_stable(partition& p, std::int64_t bytes) {
 
 }  // namespace
 
-void partition_progress::appended(partition& p, std::int64_t bytes, bool is_held) {
+void partition_progress::appended(partition& p, std::int64_t bytes) {
+  const bool is_held = !p.has_unstored_records();
   auto& l = *p.as_leading();
   const auto end = p.log().log_end_offset();
   JD_ASSERT(end >= l.core.log_end(), end.value(), l.core.log_end().value());
@@ -45,12 +46,12 @@ void partition_progress::appended(partition& p, std::int64_t bytes, bool is_held
   if (moved_up) moved(p);
 }
 
-void partition_progress::holds(partition& p, offset end) {
+void partition_progress::stored(partition& p) {
+  const offset end = p.stored_end();
   auto* l = p.as_leading();
   if (l == nullptr || p.log().needs_repair()) return;
   acks_.acknowledged(l->acks, shard_.node_id(), end, p.log().log_end_offset());
-  const bool moved_up =
-      l->core.appended(std::max(l->core.log_end(), std::min(end, p.log().log_end_offset())), shard_.now.steady);
+  const bool moved_up = l->core.appended(std::max(l->core.log_end(), end), shard_.now.steady);
   if (moved_up) return moved(p);
   release(p, *l);
 }
@@ -85,8 +86,8 @@ void partition_progress::follower_committed(partition& p) {
 
 // ---- appends that wait
 
-bool partition_progress::is_acknowledged(const leading& l, offset end, bool for_all) noexcept {
-  return end <= (for_all ? l.core.high_watermark() : l.core.log_end());
+bool partition_progress::is_acknowledged(const partition& p, offset end, bool for_all) noexcept {
+  return end <= (for_all ? p.high_watermark() : p.written_end());
 }
 
 void partition_progress::wait(append_job_ptr job) {
@@ -102,7 +103,7 @@ void partition_progress::wait(append_job_ptr job) {
     auto* p = table_.find({item.topic_id, item.partition});
     auto* l = p == nullptr ? nullptr : p->as_leading();
     if (l == nullptr) item.error = error_code::not_leader_or_follower;
-    if (l == nullptr || is_acknowledged(*l, item.waits_for, for_all)) {
+    if (l == nullptr || is_acknowledged(*p, item.waits_for, for_all)) {
       ready.push_back({w, i, item.waits_for});
     } else {
       (for_all ? l->for_all : l->for_sync).add({w, i, item.waits_for});
@@ -127,7 +128,7 @@ void partition_progress::release(partition& p, leading& l) {
       item.error_message = "the records were written, but the number of in-sync replicas is below min.insync.replicas";
     }
   }
-  l.for_sync.take_up_to(l.core.log_end(), ready);
+  l.for_sync.take_up_to(p.written_end(), ready);
   answer(std::move(ready));
 }
 

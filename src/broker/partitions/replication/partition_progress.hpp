@@ -24,16 +24,16 @@ class partition_progress {
       : shard_(shard), events_(events), table_(table) {}
 
   // ---- a leading partition's log
-  // Records were appended, up to the log's end. `is_held`: they count as this broker's copy already.
-  void appended(partition& p, std::int64_t bytes, bool is_held);
-  // This broker holds everything before `end`, as durably as the topic asks.
-  void holds(partition& p, offset end);
+  // Records were appended, up to the log's end.
+  void appended(partition& p, std::int64_t bytes);
+  // partition::stored_end() may have moved.
+  void stored(partition& p);
   // The leader's high watermark moved.
   void moved(partition& p);
 
   // ---- appends that wait
   // Whether an append with this end needn't wait.
-  static bool is_acknowledged(const leading& l, offset end, bool for_all) noexcept;
+  static bool is_acknowledged(const partition& p, offset end, bool for_all) noexcept;
   // `job->done` is called when all items are acknowledged, refused or too late.
   void wait(append_job_ptr job);
   // Refuses all appends that wait for this partition.

@@ -217,11 +217,7 @@ void partition_roles::lead(partition& p, const metadata::topic& topic, const met
   start.adding = uncounted_replicas(state);
   start.log_end = p.log().log_end_offset();
   start.high_watermark = p.initial_high_watermark(replica::role::leading);
-  if (p.awaits_sync()) {
-    const auto* before = p.as_leading();
-    start.held_end =
-        std::max(start.high_watermark, before != nullptr ? before->core.log_end() : p.log().recovery_point());
-  }
+  start.held_end = std::max(start.high_watermark, p.stored_end());
   const auto known = std::min(p.high_watermark(), start.log_end);
   p.set_epoch(state.leader_epoch);
   p.start_leading(replica::partition_leader(start, configs_.of_leaders(topic), shard_.now.steady));
@@ -278,7 +274,7 @@ void partition_roles::settings_changed(partition& p, const metadata::topic& topi
 
 void partition_roles::log_was_recovered(partition& p, offset intact_end, offset end) {
   if (intact_end < end) {
-    // With required syncs, the lost records were not acknowledged.
+    // Records that waited for the disk were not committed.
     if (const auto* l = p.as_leading(); l != nullptr && l->core.log_end() > intact_end)
       p.report(health_event::tail_lost);
     shard_.log(log_level::error, "Replica lost records (partition=" + log::directory_name(p.name()) +
@@ -405,10 +401,10 @@ broker_id partition_roles::nearest_replica(const partition& p, const std::string
   return nearest;
 }
 
-bool partition_roles::fetched(partition& p, const reader_identity& reader, offset from) {
+bool partition_roles::fetched(partition& p, const reader_identity& reader, offset from, offset fetch_offset) {
   auto* l = p.as_leading();
   JD_ASSERT(l != nullptr && from <= p.log().log_end_offset(), from.value(), p.log().log_end_offset().value());
-  const bool again = l->core.asks_again(reader.replica, from, shard_.now.steady);
+  const bool again = from == fetch_offset && l->core.asks_again(reader.replica, from, shard_.now.steady);
   // A 0.3.0 follower may have sent this on a replaced connection. Its current session then reports the offset again.
   if (from < l->core.follower_end(reader.replica).value_or(from)) progress_.cursors().wake(p);
   const bool is_first_fetch = !l->core.follower_end(reader.replica);

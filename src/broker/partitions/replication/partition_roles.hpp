@@ -68,9 +68,9 @@ class partition_roles {
   // The replica that a client of that rack had better read from, as Kafka's RackAwareReplicaSelector says; -1: this
   // one.
   broker_id nearest_replica(const partition& p, const std::string& rack, offset from) const;
-  // The replica has all records before `from`. True: it asks again for records that it was given, and perhaps couldn't
-  // take.
-  bool fetched(partition& p, const reader_identity& reader, offset from);
+  // The replica acknowledges all records before `from`. True: it asks again for records that it was given, and perhaps
+  // couldn't take.
+  bool fetched(partition& p, const reader_identity& reader, offset from, offset fetch_offset);
   // Records were appended: replicas that don't fetch them lag.
   void appended(partition& p) {
     if (proposer_) wait_for_lag(p);

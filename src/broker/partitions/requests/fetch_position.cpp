@@ -24,6 +24,14 @@ error_code check_epoch(leader_epoch asked, leader_epoch ours) {
   return asked < ours ? error_code::fenced_leader_epoch : error_code::unknown_leader_epoch;
 }
 
+// An in-sync replica is behind the high watermark only if a leader with write caching, or of the previous release, has
+// moved that. It has lost nothing, so it stays in the ISR.
+offset acknowledged_offset(const partition& p, const fetch_target& target, const reader_identity& follower) {
+  const auto& leader = p.as_leading()->core;
+  const offset committed = leader.is_in_sync(follower.replica) ? leader.high_watermark() : offset{0};
+  return std::min(target.fetch_offset, std::max(target.stored_end, committed));
+}
+
 bool find_divergence(const partition& p, read_item& item, const reader_identity& reader) {
   auto last = item.target.last_fetched_epoch;
   if (last.value() < 0) return false;

@@ -13,5 +13,7 @@ bool find_divergence(const partition& p, read_item& item, const reader_identity&
 bool has_unknown_epoch(const partition& p, const read_item& item, const read_terms& job);
 // Where a replica can continue from this log.
 offset first_replicable_offset(const partition& p, leader_epoch last_fetched);
+// How far a follower counts for the high watermark.
+offset acknowledged_offset(const partition& p, const fetch_target& target, const reader_identity& follower);
 
 }  // namespace jackdaw::broker

@@ -264,7 +264,7 @@ void partition_appends::record_outcome(partition& p, append_item& item, const ap
   p.traffic().add<metric::produce_requests>();
   // A duplicate waits, too: its original may still be on its way to the disk or to other replicas.
   const auto end = outcome.last_offset + 1;
-  if (!partition_progress::is_acknowledged(*p.as_leading(), end, job.wait_for_all)) item.waits_for = end;
+  if (!partition_progress::is_acknowledged(p, end, job.wait_for_all)) item.waits_for = end;
 }
 
 // ---- rejections

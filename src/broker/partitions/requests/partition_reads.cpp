@@ -545,9 +545,10 @@ bool partition_reads::find_place(partition& p, read_item& item, const read_terms
     return false;
   }
   const bool is_position = !parts && job.reader.is_replica() && item.cause != read_cause::news && !item.target.is_ahead;
+  const offset stored = is_position ? acknowledged_offset(p, item.target, job.reader) : no_offset;
   if (is_position &&
-      p.as_leading()->core.accept_position(job.reader.replica, job.reader.epoch, item.target.fetch_id, from)) {
-    item.is_doubted = roles_.fetched(p, job.reader, from) || item.is_doubted;
+      p.as_leading()->core.accept_position(job.reader.replica, job.reader.epoch, item.target.fetch_id, stored)) {
+    item.is_doubted = roles_.fetched(p, job.reader, stored, from) || item.is_doubted;
     deletions_.heard(p, job.reader.replica, item.target.log_start);
   }
   item.high_watermark = p.high_watermark();

@@ -14,12 +14,14 @@ namespace jackdaw::broker {
 using protocol::error_code;
 
 flush_rounds::flush_rounds(shard_context& shard, partition_table& table, file_budget& files, partition_roles& roles,
-                           partition_progress& progress, unique_function<void()> ended)
+                           partition_progress& progress, unique_function<void(partition&)> stored,
+                           unique_function<void()> ended)
     : shard_(shard),
       table_(table),
       files_(files),
       roles_(roles),
       progress_(progress),
+      stored_(std::move(stored)),
       ended_(std::move(ended)),
       disks_(shard.storage().directory_count()) {
   auto& pools = shard.pools();
@@ -135,7 +137,7 @@ void flush_rounds::on_flush_ended(partition& p, const flush& f) {
   if (f.job.truncations != p.log().truncations()) return want(p);  // its offsets can have other records now
   progress_.recovery_point_moved(p);
   progress_.flushed(p.key(), f.job.end);
-  progress_.holds(p, p.awaits_sync() ? f.job.end : p.log().log_end_offset());
+  stored_(p);
 }
 
 // Appends that wait for this sync or for the next are refused. Flush waiters get the outcome of the recovery, which can
@@ -197,7 +199,7 @@ void flush_rounds::recovered(partition& p) {
     });
   }
   progress_.flushed(p.key(), p.log().log_end_offset());
-  progress_.holds(p, p.log().log_end_offset());
+  stored_(p);
   roles_.take_role(p);  // it may have lost its role
 }
 

@@ -23,9 +23,9 @@ namespace jackdaw::broker {
 
 class flush_rounds {
  public:
-  // `ended` is called after each round.
+  // `stored` is called when a sync or a recovery has succeeded, and `ended` after each round.
   flush_rounds(shard_context& shard, partition_table& table, file_budget& files, partition_roles& roles,
-               partition_progress& progress, unique_function<void()> ended);
+               partition_progress& progress, unique_function<void(partition&)> stored, unique_function<void()> ended);
 
   // Syncs the log as soon as its disk has a free worker.
   void want(partition& p);
@@ -76,6 +76,7 @@ class flush_rounds {
   file_budget& files_;
   partition_roles& roles_;
   partition_progress& progress_;
+  unique_function<void(partition&)> stored_;
   unique_function<void()> ended_;
   std::vector<disk_queue> disks_;  // by data directory
   bool is_closed_ = false;

@@ -287,7 +287,7 @@ void log_mover::switch_over(log_move& m) {
   events_.checkpoints_forgotten(from, p.name(), p.topic_id());
   tasks_.spawn(put_away(&p, from, std::move(old_leases)));
   moves_.erase(m.key);
-  progress_.holds(p, p.log().log_end_offset());
+  progress_.stored(p);
 }
 
 // Removes the directory that the partition left. The marker in its new directory says which of the two counts, so it

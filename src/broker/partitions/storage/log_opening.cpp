@@ -4,6 +4,7 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/log/handover.hpp"
+#include "jackdaw/log/journaled_log.hpp"
 
 namespace jackdaw::broker {
 
@@ -15,12 +16,16 @@ void log_opening::run(storage& s) {
 void log_opening::sync(storage& s) {
   // If this repair fails, flush_rounds tries again.
   if (log && (*log)->needs_repair()) static_cast<void>((*log)->repair_now());
-  if (!log || !(*log)->wants_flush()) return;
+  if (!log) return;
+  const auto release_journal = [&] { s.earlier_journal(directory).release(log::journal_id_of(**log)); };
+  if (!(*log)->needs_repair() && !(*log)->wants_flush()) release_journal();
+  if (!(*log)->wants_flush()) return;
   // The recovered records are synced here: else another crash might lose them, and the files would stay open until a
   // later sync.
   const auto job = (*log)->prepare_flush();
   if (auto synced = job.run(s.disk())) {
     (*log)->flush_done(job);
+    release_journal();
   } else {
     (*log)->flush_failed(job, synced.error());
   }

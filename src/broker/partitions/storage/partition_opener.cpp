@@ -219,6 +219,7 @@ log_opening partition_opener::prepare(const partition_key& key, const metadata::
     o.how.must_exist = true;  // a log that vanished isn't made again
     o.how.clean_shutdown = found.clean;
     o.how.keeps_corrupt_batches = true;
+    o.how.journal = &storage.earlier_journal(o.directory);
     o.how.may_have_copies = topic.partition(key.partition).replicas.size() > 1 || !shard_.image->remote_roots().empty();
     o.how.recovery_point = found.recovery_point.of(key.topic_id);
     o.how.log_start_offset = found.log_start_offset.of(key.topic_id);
@@ -395,7 +396,7 @@ task<> partition_opener::open_logs(budget_lease slot) {
       if (o.how.directory.empty()) continue;  // the replica is no longer here
       o.open(*storage);
       bytes += o.report.bytes_checked;
-      if (o.needs_sync()) unsynced.push_back(&o);
+      o.needs_sync() ? unsynced.push_back(&o) : o.sync(*storage);
     }
     storage->disk().do_together(unsynced.size(), [&](std::size_t i) { unsynced[i]->sync(*storage); });
     slot.reset();  // on the worker, so that a stalled shard can't keep it
