@@ -6,8 +6,9 @@ namespace jackdaw::broker {
 
 bool journal_queue::submit(std::shared_ptr<journal_submission> submission, time_point now) {
   const auto shared = shared_.lock();
+  if (shared->waiting.empty()) shared->first_arrival = now;
+  shared->last_arrival = now;
   shared->waiting.push_back(std::move(submission));
-  shared->last_arrival = std::max(shared->last_arrival, now);
   return !std::exchange(shared->is_writing, true);
 }
 
@@ -15,11 +16,10 @@ bool journal_queue::submit(std::shared_ptr<journal_submission> submission, time_
 journal_queue::submissions journal_queue::next_round() {
   auto now = wait_until_ ? wait_until_(time_point{}) : time_point{};
   const auto start = wait_until_ ? delay_.next_start(now) : std::nullopt;
-  std::optional<time_point> delayed_since;
-  if (start) delayed_since = std::exchange(now, wait_until_(*start));
+  if (start) now = wait_until_(*start);
   const auto shared = shared_.lock();
   shared->is_writing = !shared->waiting.empty();
-  if (shared->is_writing) delay_.start(now, delayed_since, shared->last_arrival);
+  if (shared->is_writing) delay_.start(now, start.has_value(), shared->last_arrival - shared->first_arrival);
   return std::exchange(shared->waiting, {});
 }
 

@@ -54,6 +54,7 @@ class journal_queue {
   using submissions = std::vector<std::shared_ptr<journal_submission>>;
   struct shared_state {
     submissions waiting;
+    time_point first_arrival{};  // of those
     time_point last_arrival{};
     bool is_writing = false;
     bool is_growing = false;

@@ -11,8 +11,8 @@
 namespace jackdaw::broker {
 
 // On a fast disk, writes that follow each other immediately carry one record each, and cost more CPU than the records.
-// But producers that wait for their responses would only be slowed down by a delay. They all send soon after a write,
-// so a delay whose second half gathers nothing is dropped for a number of writes, which doubles each time.
+// But producers that wait for their responses would only be slowed down by a delay. Their requests arrive together, so
+// a delay that gathers nothing else is dropped for a number of writes, which doubles each time.
 class round_delay {
  public:
   static constexpr duration interval = std::chrono::milliseconds(2);
@@ -22,12 +22,12 @@ class round_delay {
     if (skipped_ > 0 || now >= started_ + interval) return std::nullopt;
     return started_ + interval;
   }
-  // A write starts. `delayed_since` is set if it has waited for next_start().
-  void start(time_point now, std::optional<time_point> delayed_since, time_point last_arrival) noexcept {
+  // A write starts. `spread` is the time from its first submission to its last.
+  void start(time_point now, bool was_delayed, duration spread) noexcept {
     started_ = now;
     if (skipped_ > 0) --skipped_;
-    if (!delayed_since) return;
-    const bool has_gathered = last_arrival > *delayed_since + (now - *delayed_since) / 2;
+    if (!was_delayed) return;
+    const bool has_gathered = spread > interval / 4;
     misses_ = has_gathered ? 0 : std::min(misses_ + 1, misses_max);
     // Random arrivals miss now and then.
     skipped_ = misses_ < 3 ? 0 : 1U << misses_;

@@ -129,16 +129,16 @@ TEST_F(durability, a_clean_shutdown_leaves_no_journal) {
   EXPECT_THAT(stored(b, 0), ElementsAre("first", "a", "b", "c", "d"));
 }
 
-// Returns how many of 1,000 writes are delayed, if the last request of each arrives so long after the previous write.
-int delayed_writes(duration last_arrival) {
+// Returns how many of 1,000 writes are delayed, if the requests of each arrive within that time.
+int delayed_writes(duration spread) {
   broker::round_delay delay;
   time_point now{std::chrono::seconds(1)};
   int delayed = 0;
   for (int i = 0; i < 1000; ++i) {
-    const auto start = delay.next_start(now);
-    delayed += start ? 1 : 0;
-    const auto began = start.value_or(now);
-    delay.start(began, start.transform([now](time_point) { return now; }), now + last_arrival);
+    const auto due = delay.next_start(now);
+    delayed += due ? 1 : 0;
+    const auto began = due.value_or(now);
+    delay.start(began, due.has_value(), spread);
     now = began + std::chrono::microseconds(200);
   }
   return delayed;

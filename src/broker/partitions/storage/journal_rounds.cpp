@@ -2,6 +2,7 @@
 
 #include <fmt/format.h>
 
+#include "context/journal_queue.hpp"
 #include "context/node_pools.hpp"
 #include "jackdaw/log/journaled_log.hpp"
 

@@ -9,13 +9,14 @@
 #include <memory>
 #include <vector>
 
-#include "context/journal_queue.hpp"
 #include "context/shard_context.hpp"
 #include "context/timer.hpp"
 #include "flush_rounds.hpp"
 #include "partitions/partition_table.hpp"
 
 namespace jackdaw::broker {
+
+struct journal_submission;
 
 class journal_rounds {
  public:
@@ -55,8 +56,7 @@ class journal_rounds {
   unique_function<void(partition&)> stored_;
   unique_function<void()> ended_;
   std::vector<directory_state> directories_;
-  unique_function<void()> waker_;
-  journal_waker wake_;
+  std::shared_ptr<unique_function<void()>> wake_;
   bool is_closed_ = false;
   task_scope tasks_{shard_.tasks};
   timer next_checkpoint_{shard_.timers, tasks_};
