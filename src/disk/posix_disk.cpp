@@ -12,6 +12,7 @@
 #include <filesystem>
 
 #include "errors.hpp"
+#include "file_systems.hpp"
 #include "jackdaw/disk/secret_files.hpp"
 #include "jackdaw/disk/whole_file.hpp"
 #include "mount_id.hpp"
@@ -57,6 +58,8 @@ result<std::shared_ptr<log::file>> posix_disk::open(const std::string& path, log
   const int descriptor =
       ::open(path.c_str(), flags_of(mode) | O_CLOEXEC, holds_secrets(path) ? secret_file_mode : file_mode);
   if (descriptor < 0) return system_error(errno, "open", path);
+  // Only segments grow large while they stay open.
+  if (mode == log::open_mode::truncate && path.ends_with(".log")) limit_preallocation(descriptor);
   return std::shared_ptr<log::file>(std::make_shared<posix_file>(descriptor, path));
 }
 

@@ -10,6 +10,7 @@
 #include <cerrno>
 
 #include "errors.hpp"
+#include "file_systems.hpp"
 #include "jackdaw/base/assert.hpp"
 
 namespace jackdaw::disk {
@@ -142,6 +143,9 @@ result<void> posix_file::sync_range(std::uint64_t position, std::uint64_t length
 }
 
 result<void> posix_file::start_writeback(std::uint64_t position, std::uint64_t length) {
+  if (!has_writeback_ && ignores_sync_file_range(descriptor_))
+    return fail(errc::unsupported, "sync_file_range has no effect on " + path_);
+  has_writeback_ = true;
   return sync_range(position, length, SYNC_FILE_RANGE_WRITE);
 }
 

@@ -36,7 +36,8 @@ class posix_file : public log::file {
   result<void> sync_range(std::uint64_t position, std::uint64_t length, unsigned flags);
 
   const int descriptor_;
-  const std::string path_;  // at the time of opening: for error texts
+  const std::string path_;      // at the time of opening: for error texts
+  bool has_writeback_ = false;  // checked by the first start_writeback()
 };
 
 }  // namespace jackdaw::disk

@@ -228,7 +228,7 @@ writeback::device_status paced_device::status() {
   const lock_type lock(mutex_);
   const auto now = host_.now();
   auto status = pacer_.status();
-  if (!is_enabled_) status.throttle_bytes = 0;
+  if (!is_enabled_) status.throttle_bytes = status.written_bytes = 0;
   if (!running_calls_.empty()) status.oldest_call = now - *running_calls_.begin();
   while (!slow_calls_.empty() && now - slow_calls_.front().first > 1min) slow_calls_.pop_front();
   if (!slow_calls_.empty()) status.recent_slow_call = slow_calls_.front().second;

@@ -14,9 +14,11 @@ RECORD = b'x' * 300_000   # more than one write of the writeback
 class Writeback(unittest.TestCase):
     def test_a_writeback_error_rewrites_the_unsynced_records(self) -> None:
         folder = self.enterContext(tempfile.TemporaryDirectory(prefix='jackdaw-test-'))
+        # In a container, /tmp is on overlayfs, which is not paced.
+        data = self.enterContext(tempfile.TemporaryDirectory(prefix='jackdaw-test-', dir='/dev/shm'))
         trace, flag = pathlib.Path(folder, 'trace'), pathlib.Path(folder, 'fail')
         environment = {**preload.build('failing_writeback.c', folder), 'TRACE': str(trace), 'FAIL_FLAG': str(flag)}
-        broker = self.enterContext(Broker(environment=environment))
+        broker = self.enterContext(Broker(environment=environment, data=f'{data}/data'))
         client = self.enterContext(broker.client())
         client.create_topic('t', 1)
         client.produce('t', 0, [RECORD])

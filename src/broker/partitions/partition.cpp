@@ -38,10 +38,12 @@ result<void> claim_disk_space(shard_context& shard, std::size_t directory, std::
   constexpr std::int64_t accept_ms = 250;
   constexpr std::int64_t reject_ms = 10;
   auto& allowance = shard.pools().append_allowances[directory].bytes;
-  const auto wanted = static_cast<std::int64_t>(bytes);
+  // On XFS, any append can take an extent of 64 KiB to 1 MiB, so at most 256 appends share a measurement.
+  constexpr std::uint64_t extent_bytes = 64 << 10;
+  const auto wanted = static_cast<std::int64_t>(std::max<std::uint64_t>(bytes, extent_bytes));
   const auto now_ms = std::chrono::duration_cast<std::chrono::milliseconds>(shard.now.steady - time_point{}).count();
   auto left = allowance.load(std::memory_order_relaxed);
-  if (wanted == 0 || left > plentiful + now_ms) return {};
+  if (bytes == 0 || left > plentiful + now_ms) return {};
   while (left >= wanted && left < plentiful) {
     if (allowance.compare_exchange_weak(left, left - wanted, std::memory_order_relaxed)) return {};
   }
@@ -55,7 +57,8 @@ result<void> claim_disk_space(shard_context& shard, std::size_t directory, std::
     if (free >= reserved + bytes) {
       const auto spare = free - reserved - bytes;
       // Other files grow too, and the data directories may share a volume.
-      const auto share = static_cast<std::int64_t>(std::min(spare, reserved / 2) / shard.storage().directory_count());
+      const auto unmeasured = std::min({spare, reserved / 2, 256 * extent_bytes});
+      const auto share = static_cast<std::int64_t>(unmeasured / shard.storage().directory_count());
       allowance = spare > plentiful_bytes ? plentiful + now_ms + accept_ms : share;
       return {};
     }

@@ -12,6 +12,7 @@
 #include <filesystem>
 
 #include "errors.hpp"
+#include "file_systems.hpp"
 #include "jackdaw/disk/secret_files.hpp"
 #include "jackdaw/log/log_directory.hpp"
 
@@ -202,6 +203,33 @@ TEST_F(posix_disk_test, a_file_system_that_was_mounted_again_has_another_name) {
   ASSERT_EQ(::waitpid(child, &status, 0), child);
   if (WEXITSTATUS(status) == 2) GTEST_SKIP() << "this user may not mount anything";
   EXPECT_EQ(status, 0);
+}
+
+// In a private mount namespace; false if this process is not permitted to.
+bool mount_overlay(const std::string& root) {
+  if (::unshare(CLONE_NEWNS) != 0 || ::mount("none", "/", nullptr, MS_REC | MS_PRIVATE, nullptr) != 0) return false;
+  if (::mount("none", root.c_str(), "tmpfs", 0, nullptr) != 0 || ::chdir(root.c_str()) != 0) return false;
+  for (const char* name : {"lower", "upper", "work", "merged"}) std::filesystem::create_directory(name);
+  return ::mount("none", "merged", "overlay", 0, "lowerdir=lower,upperdir=upper,workdir=work") == 0;
+}
+
+TEST_F(posix_disk_test, overlayfs_does_not_support_writeback) {
+  const ::pid_t child = ::fork();
+  if (child == 0) {
+    if (!mount_overlay(root)) ::_exit(2);
+    const auto started = disk.open(path("merged/a"), open_mode::create).value()->start_writeback(0, 4096);
+    ::_exit(!started && started.error().code == errc::unsupported ? 0 : 1);
+  }
+  int status = 0;
+  ASSERT_EQ(::waitpid(child, &status, 0), child);
+  if (WEXITSTATUS(status) == 2) GTEST_SKIP() << "this user cannot mount overlayfs";
+  EXPECT_EQ(status, 0);
+}
+
+TEST(extent_size, grows_with_the_volume) {
+  EXPECT_EQ(extent_size_for(300 << 20), 64U << 10);
+  EXPECT_EQ(extent_size_for(100'000'000'000), 256U << 10);
+  EXPECT_EQ(extent_size_for(UINT64_MAX), 1U << 20);
 }
 
 TEST_F(posix_disk_test, an_open_file_outlives_its_name) {

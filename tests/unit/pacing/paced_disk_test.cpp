@@ -171,6 +171,7 @@ TEST_F(paced_disk_test, without_the_system_call_nothing_is_paced_or_throttled) {
   append(100'000);
   EXPECT_TRUE(steps.empty());
   EXPECT_EQ(device->charge(writeback::writer::producer, 100'000), 0ms);
+  EXPECT_EQ(device->status().written_bytes, 0U);
   EXPECT_TRUE(segment->sync());
   EXPECT_EQ(errors, 0);
 }
