@@ -40,6 +40,7 @@
 #include "remote_store.hpp"
 #include "secure_listeners.hpp"
 #include "shard_handler.hpp"
+#include "startup_reserve.hpp"
 #include "system_writeback.hpp"
 #include "worker_threads.hpp"
 
@@ -139,6 +140,7 @@ result<void> broker_process::parts::open(broker_config config, const build_info&
   auto opened = broker::node::open(std::move(options), disk, *this);
   if (!opened) return opened.error();
   node = std::move(*opened);
+  resize_startup_reserve(files, node->info().storage->metadata_directory());
   if (audit_log) audit_log->start(node->info().storage->metadata_directory(), node->info().cluster_id);
   keys.set_metadata_directory(node->info().storage->metadata_directory());
   schema_copies->set_node(*node);

@@ -52,6 +52,14 @@ def delete_topic(client, topic):
     client.call(20, 1, kafka.array([kafka.string(topic)]) + bytes(4))
 
 
+def fill_volume(volume):
+    with open(volume / 'other', 'ab', buffering=0) as other:
+        for size in 65536, 1024, 1024:
+            with contextlib.suppress(OSError):
+                while other.write(bytes(size)):
+                    pass
+
+
 class FullDisk(unittest.TestCase):
     """full_file_systems_test.py repeats these tests on other file systems."""
 
@@ -90,11 +98,7 @@ class FullDisk(unittest.TestCase):
             self.assertEqual(produce_error(client, 'full', value(0)), 0)
             for _ in range(2):
                 self.assertEqual(produce_error(client, 'ballast', b'b' * 900_000), 0)
-            with open(self.volume / 'other', 'wb', buffering=0) as other:
-                for size in 65536, 1024, 1024:
-                    with contextlib.suppress(OSError):
-                        while other.write(bytes(size)):
-                            pass
+            fill_volume(self.volume)
             taken = produce_until_it_fails(client, 'full', first=1)
             delete_topic(client, 'ballast')
             self.assertTrue(wait_until(lambda: produce_error(client, 'full', value(taken)) == 0), self.broker.output())
@@ -103,6 +107,17 @@ class FullDisk(unittest.TestCase):
         self.broker.start()
         with self.broker.client() as client:
             self.assertTrue(holds(client, 'full', taken + 1))
+
+    def test_a_node_starts_and_serves_reads_on_a_disk_that_other_files_have_filled(self):
+        with self.broker.client() as client:
+            client.create_topic('t', 1)
+            self.assertEqual(produce_error(client, 't', value(0)), 0)
+        for stop in self.broker.stop, self.broker.kill:
+            stop()
+            fill_volume(self.volume)
+            self.broker.start()
+            with self.broker.client() as client:
+                self.assertTrue(holds(client, 't', 1))
 
 
 class FailingDisk(unittest.TestCase):

@@ -23,8 +23,8 @@ constexpr checkpoint_file checkpoint_files[] = {
 bool is_side_file(std::string_view name) {
   return name == "data-directories" || name == "disk-identity" || name == "registered-broker" ||
          name == "log-end-offsets" || name == "initial-users" || name == "tls-restrictions" ||
-         name == log::imported_logs_name || name == log::scrub_progress_name || name.starts_with("replicas-in-") ||
-         name.ends_with("-offset-checkpoint-topics");
+         name == "startup-reserve" || name == log::imported_logs_name || name == log::scrub_progress_name ||
+         name.starts_with("replicas-in-") || name.ends_with("-offset-checkpoint-topics");
 }
 
 result<log::offset_checkpoint> load_checkpoint(log::disk& d, const directory_listing& listing,
