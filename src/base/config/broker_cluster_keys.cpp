@@ -127,7 +127,9 @@ constexpr key_row broker_cluster_table[] = {
      at_least(0), read_only, high, honoured, "",
      "Maximum time between snapshots while metadata is changing. 0 disables time-based snapshots."},
     {"metadata.log.segment.bytes", &broker_config::metadata_log_segment_bytes, "1073741824", at_least(8388608),
-     read_only, high, honoured, "", "Segment size of the metadata log."},
+     read_only, high, honoured, "",
+     "Maximum segment size of the metadata log. Segments also roll at "
+     "`metadata.log.max.record.bytes.between.snapshots`, or at 8 MiB if that is larger."},
     {"metadata.log.segment.ms", int64, "604800000", any, read_only, high, ignored,
      "the metadata log rolls by size only", "Age at which a metadata log segment is rolled."},
     {"metadata.max.idle.interval.ms", int32, "500", at_least(0), read_only, low, ignored,

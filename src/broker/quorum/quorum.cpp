@@ -23,6 +23,13 @@ constexpr std::int32_t election_timeout_ms_min = 50;
 constexpr std::int32_t candidate_timeout_ms_min = 10;
 constexpr std::int64_t entry_bytes_usual = 2'000;
 
+// A snapshot frees only whole segments, so one that spans many snapshots would keep entries that are no longer needed.
+std::int32_t metadata_segment_bytes(const broker_config& config) {
+  constexpr std::int64_t segment_bytes_min = 8 << 20;
+  const auto interval = std::max(config.metadata_log_max_record_bytes_between_snapshots, segment_bytes_min);
+  return static_cast<std::int32_t>(std::min<std::int64_t>(interval, config.metadata_log_segment_bytes));
+}
+
 // A leader of an older release sends no time, so its predecessor's clock must be dropped.
 void follow_leadership(leader_clock& clock, const raft::leadership& now) {
   if (now.leader == broker_id{} || now.term == clock.term()) return;
@@ -68,7 +75,7 @@ raft_log::open_options quorum::log_options(raft::voter_set first) const {
   raft_log::open_options how;
   how.directory = storage.metadata_directory() + '/' + metadata_partition;
   how.clean = found != nullptr && found->clean;
-  how.segment_bytes = shard_.config().metadata_log_segment_bytes;
+  how.segment_bytes = metadata_segment_bytes(shard_.config());
   how.now = shard_.now.wall;
   how.first_voters = std::move(first);
   how.directory_id = storage.metadata_directory_id();

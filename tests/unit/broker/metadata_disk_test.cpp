@@ -154,8 +154,8 @@ TEST_F(metadata_disk, segments_are_as_large_as_the_setting_allows) {
   }
 }
 
-TEST_F(metadata_disk, segments_that_a_snapshot_replaces_leave_nothing_behind) {
-  test_broker b(1, {"metadata.log.segment.bytes=8388608", "metadata.log.max.record.bytes.between.snapshots=4000000"});
+TEST_F(metadata_disk, snapshots_free_the_log_with_the_default_segment_size) {
+  test_broker b(1, {"metadata.log.max.record.bytes.between.snapshots=4000000"});
   std::string value = std::string(4'000, 'x') + ":1";
   // Ten thousand entries before the snapshot are kept for followers.
   for (int i = 0; i < 13'500; ++i) {
