@@ -93,7 +93,12 @@ std::optional<std::uint64_t> cores_in(const std::string& directory, bool is_v1, 
 }
 
 std::optional<std::uint64_t> memory_in(const std::string& directory, bool is_v1, const text_reader& text_of) {
-  if (!is_v1) return limit_in(text_of(directory + "/memory.max"));
+  if (!is_v1) {
+    // Above memory.high, the kernel stalls the process. It also derives the dirty page limits from the lower one.
+    const auto hard = limit_in(text_of(directory + "/memory.max"));
+    const auto high = limit_in(text_of(directory + "/memory.high"));
+    return high ? std::min(*high, hard.value_or(*high)) : hard;
+  }
   // The statistics also know the limits of groups above that a container can't see.
   constexpr std::string_view inherited = "\nhierarchical_memory_limit ";
   const auto statistics = '\n' + text_of(directory + "/memory.stat");

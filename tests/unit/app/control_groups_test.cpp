@@ -54,6 +54,17 @@ TEST(control_groups, v2_of_systemd_has_the_lowest_limits_of_service_and_slices) 
   EXPECT_EQ(limits_of("0::/system.slice/other.service\n", v2_mount("/"), files), "0 4096");
 }
 
+TEST(control_groups, v2_has_the_lower_of_memory_max_and_memory_high) {
+  const auto limits = [](const std::string& hard, const std::string& high) {
+    return limits_of("0::/\n", v2_mount("/"),
+                     {{"/sys/fs/cgroup/memory.max", hard}, {"/sys/fs/cgroup/memory.high", high}});
+  };
+  EXPECT_EQ(limits("max\n", "4096\n"), "0 4096");
+  EXPECT_EQ(limits("8192\n", "4096\n"), "0 4096");
+  EXPECT_EQ(limits("8192\n", "16384\n"), "0 8192");
+  EXPECT_EQ(limits("8192\n", "max\n"), "0 8192");
+}
+
 TEST(control_groups, v1_is_found_in_containers_and_on_the_host) {
   EXPECT_EQ(limits_of(v1_groups("/"), v1_mounts("/"), v1_files("", "50000", "4096")), "1 4096");
   EXPECT_EQ(limits_of(v1_groups("/docker/1f"), v1_mounts("/docker/1f"), v1_files("", "200000", "4096")), "2 4096");
