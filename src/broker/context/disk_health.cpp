@@ -24,16 +24,18 @@ void disk_health::check_calls(const writeback::device_status& status) {
 
 void disk_health::check_throttling(const writeback::device_status& status, time_point now) {
   const auto total = status.producer_throttle + status.follower_throttle;
+  const bool is_throttled = std::exchange(throttle_total_, total) != total;
+  if (now - last_saturated_ >= saturation_ends_after) problem_.is_saturated = false;
+  // No delay lets more than half of the backlog drain, so the disk has caught up with a burst, and is about to be idle.
+  if (status.unwritten_bytes < status.throttle_bytes / 3) return last_throttled_.reset();
+  if (!is_throttled) return;
   const auto pause = last_throttled_ ? now - *last_throttled_ : duration::max();
-  if (std::exchange(throttle_total_, total) == total) {
-    if (pause >= saturation_ends_after) problem_.is_saturated = false;
-    return;
-  }
   last_throttled_ = now;
   if (pause < saturated_after) {
     if (now - window_start_ < saturated_after) return;
     const auto written = static_cast<std::int64_t>(status.written_bytes - written_at_window_start_);
     problem_.is_saturated = true;
+    last_saturated_ = now;
     problem_.bytes_per_second = written * 1000 / to_ms(now - window_start_);
     problem_.unwritten_bytes = static_cast<std::int64_t>(status.unwritten_bytes);
   }

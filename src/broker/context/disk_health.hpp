@@ -15,9 +15,9 @@ class disk_health {
  public:
   // The default of offsets.commit.timeout.ms. The condition ends after a minute without a device_status::slow_call.
   static constexpr duration slow_after = std::chrono::seconds(5);
-  // Of throttling, without a pause of this length.
+  // Of throttling, without a pause of this length, and without the disk catching up.
   static constexpr duration saturated_after = std::chrono::seconds(10);
-  // Without throttling.
+  // Without such a period.
   static constexpr duration saturation_ends_after = std::chrono::minutes(1);
 
   void add(const writeback::device_status& status, time_point now);
@@ -33,7 +33,8 @@ class disk_health {
 
   disk_problem problem_;
   duration throttle_total_{};
-  std::optional<time_point> last_throttled_;
+  std::optional<time_point> last_throttled_;  // since the disk last caught up
+  time_point last_saturated_;
   // Writers have been throttled since this sample, from which the next write rate is measured.
   time_point window_start_;
   std::uint64_t written_at_window_start_ = 0;

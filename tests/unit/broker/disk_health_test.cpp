@@ -62,15 +62,25 @@ TEST_F(disk_health, ignores_repeated_brief_throttling) {
   }
 }
 
-TEST_F(disk_health, stays_saturated_until_a_minute_without_throttling) {
+TEST_F(disk_health, ignores_frequent_bursts_if_the_disk_catches_up_between_them) {
+  status.throttle_bytes = 400 << 20;
+  for (int burst = 0; burst < 10; ++burst) {
+    status.unwritten_bytes = 500 << 20;
+    pass(2s, &status.producer_throttle);
+    status.unwritten_bytes = 0;
+    pass(2s, &status.producer_throttle);
+    ASSERT_FALSE(health.problem()) << burst;
+  }
+}
+
+TEST_F(disk_health, stays_saturated_until_a_minute_without_sustained_throttling) {
+  status.throttle_bytes = 400 << 20;
   status.unwritten_bytes = 500 << 20;
   pass(12s, &status.follower_throttle);
   ASSERT_TRUE(health.is_saturated());
   EXPECT_FALSE(health.is_slow());
   status.unwritten_bytes = 0;
-  pass(58s);
-  pass(2s, &status.producer_throttle);
-  pass(58s);
+  pass(58s, &status.producer_throttle);
   ASSERT_TRUE(health.is_saturated());
   EXPECT_EQ(health.problem()->symptoms(),
             "writers are throttled because the disk writes only 30.0 MiB/s, with 500 MiB unwritten");
