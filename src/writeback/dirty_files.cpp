@@ -7,7 +7,8 @@
 namespace jackdaw::writeback {
 
 std::size_t dirty_files::list_of(const dirty_file& f) const noexcept {
-  return std::min<std::size_t>(static_cast<std::size_t>(std::bit_width(f.size() / sizes_.unit_bytes / 2)), large);
+  if (f.size() + f.head_start_ >= sizes_.chunk_bytes()) return large;
+  return static_cast<std::size_t>(std::bit_width(f.size() / sizes_.unit_bytes / 2));
 }
 
 void dirty_files::set_range(dirty_file& f, std::uint64_t begin, std::uint64_t end) {
@@ -15,6 +16,7 @@ void dirty_files::set_range(dirty_file& f, std::uint64_t begin, std::uint64_t en
   const auto old_list = list_of(f);
   total_ -= f.size();
   if (old_list != large) small_total_ -= f.size();
+  if (begin != f.begin_ || begin == end) f.head_start_ = 0;
   f.begin_ = begin;
   f.end_ = end;
   const auto list = list_of(f);
@@ -26,6 +28,12 @@ void dirty_files::set_range(dirty_file& f, std::uint64_t begin, std::uint64_t en
 }
 
 void dirty_files::written(dirty_file& f, std::uint64_t from, std::uint64_t to) {
+  if (f.end_ == 0) {
+    constexpr std::uint64_t files_per_step = 4;  // so few chunks are no burst
+    constexpr std::uint64_t units_per_step = 7;  // files that are created in a row are often written in a row
+    f.begin_ = f.end_ = from;
+    f.head_start_ = new_files_++ / files_per_step * units_per_step * sizes_.unit_bytes % sizes_.chunk_bytes();
+  }
   set_range(f, from == f.end_ ? f.begin_ : from, to);
 }
 
@@ -80,7 +88,8 @@ std::optional<file_range> dirty_files::take(std::uint64_t length_max) {
   if (run_file_ == nullptr || run_left_ == 0) begin_run();
   if (run_file_ == nullptr) return std::nullopt;
   auto& f = *run_file_;
-  const file_range taken{&f, f.begin_, std::min(f.size(), length_max - length_max % sizes_.unit_bytes)};
+  const auto rest = list_of(f) == large ? (f.size() + f.head_start_) % sizes_.chunk_bytes() : 0;
+  const file_range taken{&f, f.begin_, std::min(f.size() - rest, length_max - length_max % sizes_.unit_bytes)};
   run_left_ -= std::min(run_left_, taken.length);
   set_range(f, f.begin_ + taken.length, f.end_);
   return taken;

@@ -28,6 +28,7 @@ class dirty_file : public boost::intrusive::list_base_hook<> {
 
   std::uint64_t begin_ = 0;
   std::uint64_t end_ = 0;
+  std::uint64_t head_start_ = 0;  // the file's first chunk is shorter by this much
 };
 
 struct file_range {
@@ -38,6 +39,10 @@ struct file_range {
 
 // A file is due once it has a whole chunk. Smaller files wait until their total exceeds a limit, and then the largest
 // is due, which makes the writes as large as that limit allows.
+//
+// Producers fill their partitions at the same pace. If all those files were due together, the disk would get bursts of
+// several times the average rate. Their first chunks therefore differ in length, and writes of whole chunks keep them
+// apart.
 class dirty_files {
  public:
   explicit dirty_files(write_sizes sizes) : sizes_(sizes) {}
@@ -79,6 +84,7 @@ class dirty_files {
   std::array<file_list, large + 1> lists_;  // each in the order of arrival
   std::vector<waiting_sync> syncs_;
   std::uint64_t small_writes_ = 0;
+  std::uint64_t new_files_ = 0;
   std::uint64_t total_ = 0;
   std::uint64_t small_total_ = 0;
   // Consecutive chunks come from one file, so that a hard disk need not seek.

@@ -37,6 +37,11 @@ TEST_F(dirty_files_test, writes_whole_chunks_and_keeps_the_rest) {
   EXPECT_EQ(files.due_bytes(), 0U);
 }
 
+TEST_F(dirty_files_test, a_long_write_keeps_the_rest_too) {
+  files.written(file[0], 0, 47);
+  EXPECT_EQ(take(9, 128), "a0+32");
+}
+
 TEST_F(dirty_files_test, bounds_the_total_of_small_files_with_the_largest_writes) {
   files.set_small_files_limit(10);
   files.written(file[0], 0, 2);

@@ -40,12 +40,14 @@ struct outcome {
   duration longest_queue{};  // that an fsync would find
   std::uint64_t most_unwritten = 0;
   double writes_per_second = 0;
+  double peak_rate = 0;  // of writeback, in a period of 100 ms
 };
 
 class model {
  public:
-  model(disk_model disk, std::vector<load> loads) : disk_(disk), loads_(std::move(loads)) {
-    pacer_.set_limits(limits);
+  model(disk_model disk, std::vector<load> loads, dirty_limits kernel = limits)
+      : disk_(disk), loads_(std::move(loads)) {
+    pacer_.set_limits(kernel);
     for (std::size_t i = 0; i < loads_.size(); ++i) {
       for (std::size_t n = 0; n < loads_[i].writers; ++n) {
         due_.emplace(time_point(interval(loads_[i]) * n / loads_[i].writers), writers_.size());
@@ -115,6 +117,7 @@ class model {
     if (!is_measured_) return;
     out_.longest_queue = std::max(out_.longest_queue, busy_until_ - now_);
     out_.writes_per_second += 1 / half_;
+    out_.peak_rate = std::max(out_.peak_rate, 10 * (disk_.quota / 10 - quota_left_));
   }
 
   void complete() {
@@ -151,6 +154,15 @@ TEST(pacer, many_slow_files_stay_bounded_without_tiny_writes) {
   EXPECT_LT(out.most_unwritten, limits.background_bytes / 6);
   EXPECT_LT(out.writes_per_second, 700);
   EXPECT_LT(out.longest_queue, 5ms);
+}
+
+TEST(pacer, files_that_fill_at_the_same_pace_are_not_written_in_bursts) {
+  for (const auto& [files, write_bytes] : {std::pair{700U, 249'400U}, {400U, 100'000U}, {200U, 16'200U}}) {
+    const auto out =
+        model({2000 * mb}, {{writer::producer, files, write_bytes, 70 * mb}}, {2'500'000'000, 3'750'000'000}).run(20s);
+    EXPECT_LT(out.peak_rate, 1.4 * 70 * mb) << files;
+    EXPECT_LT(out.writes_per_second, 300) << files;
+  }
 }
 
 TEST(pacer, uses_the_bandwidth_of_any_disk) {
