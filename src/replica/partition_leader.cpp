@@ -12,6 +12,9 @@ namespace {
 constexpr duration refused_pause = std::chrono::milliseconds(500);
 // A healthy follower may ask for the same offset again within this time: its last answer had no room for more.
 constexpr duration soon = std::chrono::milliseconds(100);
+// A follower whose sync takes longer counts as slow anyway.
+constexpr duration join_wait_max = std::chrono::milliseconds(250);
+constexpr duration join_retry_interval = std::chrono::seconds(10);
 
 bool has(std::span<const broker_id> list, broker_id id) {
   return std::find(list.begin(), list.end(), id) != list.end();
@@ -77,6 +80,26 @@ void partition_leader::log_starts_at(broker_id follower, offset log_start) {
   if (follower_state* f = find(follower)) f->log_start = log_start;
 }
 
+void partition_leader::has_fetched_to(broker_id follower, offset log_end, time_point now,
+                                      std::span<const broker_id> slow) {
+  follower_state* f = find(follower);
+  if (f == nullptr || f->in_isr || !f->eligible || f->end >= high_watermark_ || has(slow, follower)) return;
+  if (log_end < std::max(high_watermark_, epoch_start_)) return;
+  if (f->joining_since && now < *f->joining_since + join_retry_interval) return;
+  f->is_joining = true;
+  f->joining_since = now;
+}
+
+bool partition_leader::time_passed(time_point now) {
+  bool has_ended = false;
+  for (follower_state& f : followers_) {
+    if (!f.is_joining || (!f.in_isr && now < f.joining_since.value_or(now) + join_wait_max)) continue;
+    f.is_joining = false;
+    has_ended = true;
+  }
+  return has_ended && advance();
+}
+
 bool partition_leader::isr_decided(std::span<const broker_id> replicas, std::span<const broker_id> isr,
                                    std::int32_t partition_epoch, time_point now, std::size_t adding) {
   JD_ASSERT(partition_epoch >= partition_epoch_, partition_epoch, partition_epoch_);
@@ -137,7 +160,7 @@ bool partition_leader::advance() {
   if (!has_enough_replicas()) return false;
   offset end = log_end_;
   for (const follower_state& f : followers_) {
-    if (f.in_isr || f.proposed) end = std::min(end, f.end);
+    if (f.in_isr || f.proposed || f.is_joining) end = std::min(end, f.end);
   }
   if (end <= high_watermark_) return false;
   high_watermark_ = end;
@@ -204,12 +227,11 @@ std::optional<isr_proposal> partition_leader::propose_isr(time_point now, bool i
 }
 
 std::optional<time_point> partition_leader::wake_at() const {
-  if (proposal_out_) return std::nullopt;
-  auto at = try_again_at_;
+  auto at = proposal_out_ ? std::nullopt : try_again_at_;
+  const auto note = [&at](time_point due) { at = std::min(at.value_or(due), due); };
   for (const follower_state& f : followers_) {
-    if (!f.in_isr || f.end >= log_end_) continue;
-    const time_point due = f.caught_up_at + settings_.replica_lag_max + duration(1);
-    if (!at || due < *at) at = due;
+    if (f.is_joining && f.joining_since) note(*f.joining_since + join_wait_max);
+    if (!proposal_out_ && f.in_isr && f.end < log_end_) note(f.caught_up_at + settings_.replica_lag_max + duration(1));
   }
   return at;
 }
@@ -237,6 +259,13 @@ acks_all partition_leader::check(offset end) const noexcept {
 bool partition_leader::is_replicated(offset end) const noexcept {
   const auto lacks_records = [end](const follower_state& f) { return (f.in_isr || f.proposed) && f.end < end; };
   return high_watermark_ >= end || (log_end_ >= end && std::ranges::none_of(followers_, lacks_records));
+}
+
+bool partition_leader::can_spare_leader(offset end) const noexcept {
+  const auto minimum = resolve_min_isr(settings_.min_insync_replicas, replication_factor_);
+  return isr_size_ > std::max(static_cast<std::size_t>(minimum), isr_size_without_slow_replica) &&
+         std::ranges::none_of(followers_,
+                              [end](const follower_state& f) { return (f.in_isr || f.proposed) && f.end < end; });
 }
 
 bool partition_leader::accept_position(broker_id follower, broker_epoch epoch, std::int64_t fetch_id,

@@ -23,7 +23,7 @@ bool is_journaled(const partition_log& log) noexcept;
 std::optional<journal_range> take_journal_range(partition_log& log, std::uint32_t limit_bytes, const journal_pin& pin);
 // Ranges return in the order in which they were taken. True if the log is durable up to the range's end.
 bool journal_range_done(partition_log& log, const journal_range& range) noexcept;
-// The value of the oldest pin that the log holds.
-std::optional<std::uint64_t> pinned_journal_position(const partition_log& log) noexcept;
+// The oldest one that the log holds, or null.
+journal_pin journal_pin_of(const partition_log& log) noexcept;
 
 }  // namespace jackdaw::log

@@ -39,10 +39,12 @@ result<void> claim_disk_space(shard_context& shard, std::size_t directory, std::
   constexpr std::int64_t accept_ms = 250;
   constexpr std::int64_t reject_ms = 10;
   auto& allowance = shard.pools().append_allowances[directory].bytes;
-  const auto wanted = static_cast<std::int64_t>(bytes);
+  // On XFS, any append can take an extent of 64 KiB to 1 MiB, so at most 256 appends share a measurement.
+  constexpr std::uint64_t extent_bytes = 64 << 10;
+  const auto wanted = static_cast<std::int64_t>(std::max<std::uint64_t>(bytes, extent_bytes));
   const auto now_ms = std::chrono::duration_cast<std::chrono::milliseconds>(shard.now.steady - time_point{}).count();
   auto left = allowance.load(std::memory_order_relaxed);
-  if (wanted == 0 || left > plentiful + now_ms) return {};
+  if (bytes == 0 || left > plentiful + now_ms) return {};
   while (left >= wanted && left < plentiful) {
     if (allowance.compare_exchange_weak(left, left - wanted, std::memory_order_relaxed)) return {};
   }
@@ -56,7 +58,8 @@ result<void> claim_disk_space(shard_context& shard, std::size_t directory, std::
     if (free >= reserved + bytes) {
       const auto spare = free - reserved - bytes;
       // Other files grow too, and the data directories may share a volume.
-      const auto share = static_cast<std::int64_t>(std::min(spare, reserved / 2) / shard.storage().directory_count());
+      const auto unmeasured = std::min({spare, reserved / 2, 256 * extent_bytes});
+      const auto share = static_cast<std::int64_t>(unmeasured / shard.storage().directory_count());
       allowance = spare > plentiful_bytes ? plentiful + now_ms + accept_ms : share;
       return {};
     }
@@ -121,6 +124,7 @@ void partition::after_replay() {
   const auto end = log_->log_end_offset();
   high_watermark_ = std::min(high_watermark_, end);
   stored_end_ = log_->size_bytes() == 0 ? end : std::min(stored_end_, end);
+  cached_end_ = std::min(cached_end_, end);
   log_->high_watermark_moved(std::min(high_watermark(), end));
   health_.missing().truncate(end);
   readers_.unseen.clear();
@@ -372,7 +376,7 @@ bool partition::update_log_start() {
 partition::maintenance::~maintenance() {
   JD_ASSERT(p_.log().log_end_offset() == end_, p_.log().log_end_offset().value(), end_.value(), p_.name_.topic);
   if (p_.log().log_start_offset() != start_) p_.host_.on_offsets_changed(p_);
-  if (p_.log().wants_flush() || (p_.log().needs_repair() && !needed_repair_)) p_.host_.make_durable(p_);
+  if (p_.wants_flush() || (p_.log().needs_repair() && !needed_repair_)) p_.host_.make_durable(p_);
 }
 
 task<result<void>> partition::truncate(log_lease lease, log_truncation wanted) {
@@ -449,6 +453,7 @@ void partition::after_truncation(const result<void>& outcome) {
 void partition::note_stored(offset durable_end) noexcept {
   const bool is_cached = log_->config().write_caching && !awaits_sync();
   stored_end_ = is_cached ? log_->log_end_offset() : std::max(stored_end_, durable_end);
+  if (is_cached) cached_end_ = stored_end_;
 }
 
 std::optional<log::journal_range> partition::begin_journal_write(std::uint32_t limit_bytes,

@@ -80,9 +80,10 @@ class partition_changes {
   flush_rounds& flushes_;
   log_mover& mover_;
   log_cleaner& cleaner_;
-  std::vector<unwanted_directory> unwanted_;              // of the change that is being applied
-  std::vector<unwanted_directory> held_;                  // until all logs are closed
-  std::map<partition_key, tier::deleted_log> to_upload_;  // until their directories are discarded
+  std::vector<unwanted_directory> unwanted_;  // of the change that is being applied
+  std::vector<unwanted_directory> held_;      // until all logs are closed
+  std::map<partition_key, std::pair<tier::deleted_log, log::journal_pin>>
+      to_upload_;  // until their directories are discarded
   bool is_closing_ = false;
   taken_names taken_;
   task_scope tasks_;

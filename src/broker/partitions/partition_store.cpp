@@ -24,10 +24,8 @@ partition_store::partition_store(shard_context& context, partition_events& event
                   {[this](partition& p) { roles_.mark_unwritable(p); },
                    [this](const partition_key& key) { lost_.cannot_write(key); },
                    [this](partition& p) { roles_.writable_again(p); }, [this] { opener_.open_followed(); }}),
-      flushes_(
-          shard, table_, files_, roles_, progress_, [this](partition& p) { on_stored(p); }, [this] { end_of_batch(); }),
-      journal_(
-          shard, table_, flushes_, [this](partition& p) { on_stored(p); }, [this] { end_of_batch(); }),
+      flushes_(shard, table_, files_, roles_, progress_, [this] { end_of_batch(); }),
+      journal_(shard, table_, flushes_, [this] { end_of_batch(); }),
       opener_(*this, events, table_, configs_, roles_, progress_, flushes_, lost_,
               [this](std::size_t directory, const log::topic_partition& name, const uuid& topic) {
                 changes_.discard_directory(directory, name, topic);
@@ -43,6 +41,7 @@ partition_store::partition_store(shard_context& context, partition_events& event
       deletions_(shard, table_, progress_, sources_),
       reads_(shard, table_, roles_, progress_, deletions_, throttle_, opener_, sources_),
       comparisons_(shard, table_) {
+  progress_.acks().when_own_sync_is_late([this](duration silence) { hung_syncs_.on_silence(silence); });
   progress_.when_write_fails(
       [this](const partition_key& key, std::size_t directory) { unwritable_.write_failed(key, directory); });
 }
@@ -62,7 +61,10 @@ void partition_store::on_append(partition& p, std::int32_t records, std::size_t 
 
 void partition_store::on_stored(partition& p) {
   journal_.want(p);
-  p.is_following() ? steps_.stored(p) : progress_.stored(p);
+  hung_syncs_.on_stored(p);
+  if (p.is_following()) return steps_.stored(p);
+  progress_.stored(p);
+  roles_.appended(p);
 }
 
 void partition_store::on_offsets_changed(partition& p) {
@@ -72,7 +74,7 @@ void partition_store::on_offsets_changed(partition& p) {
 
 void partition_store::make_durable(partition& p) {
   journal_.want(p);
-  if (p.log().wants_flush()) flushes_.want(p);
+  if (p.wants_flush()) flushes_.want(p);
   if (p.log().needs_repair()) flushes_.recover(p.key());
 }
 

@@ -16,6 +16,7 @@
 #include "partition_events.hpp"
 #include "partition_table.hpp"
 #include "partitions/replication/follower_steps.hpp"
+#include "partitions/replication/hung_syncs.hpp"
 #include "partitions/replication/leader_handovers.hpp"
 #include "partitions/replication/lost_replicas.hpp"
 #include "partitions/replication/partition_progress.hpp"
@@ -179,10 +180,10 @@ class partition_store final : private partition_host {
   void on_write_error(partition& p, errc code) override { progress_.write_failed(p.key(), p.directory(), code); }
   void on_corrupt(partition& p, offset at) override { repairer_.report(p, at); }
   void make_durable(partition& p) override;
+  void on_stored(partition& p) override;
   void resume_later(const partition_key& key) override;
   bool is_handing_over(const partition& p) const override { return handovers_.holds(p); }
 
-  void on_stored(partition& p);
   void resume_waiting(const partition_key& key);
   task<> end_work();
   task<> close_logs();
@@ -208,6 +209,7 @@ class partition_store final : private partition_host {
   log_repairer repairer_;
   partition_changes changes_;
   leader_handovers handovers_;
+  hung_syncs hung_syncs_{shard, table_, roles_, handovers_};
   partition_appends appends_;
   record_deletions deletions_;
   partition_reads reads_;

@@ -13,6 +13,7 @@ namespace {
 
 constexpr std::uint32_t journal_magic = 0x4a444a31;  // "JDJ1"
 constexpr std::string_view journal_name_prefix = "journal-";
+constexpr std::string_view journal_id_prefix = "09223372036854775807.journal-";
 
 namespace block_field {
 constexpr std::size_t crc = 4;
@@ -27,9 +28,9 @@ constexpr std::size_t size = 20;
 }  // namespace entry_field
 
 template <class Number>
-std::optional<Number> number_in_journal_name(std::string_view name) {
-  if (!name.starts_with(journal_name_prefix)) return std::nullopt;
-  name.remove_prefix(journal_name_prefix.size());
+std::optional<Number> number_in_journal_name(std::string_view name, std::string_view prefix) {
+  if (!name.starts_with(prefix)) return std::nullopt;
+  name.remove_prefix(prefix.size());
   Number number = 0;
   const auto* first = name.data();
   const auto parsed = std::from_chars(first, first + name.size(), number, 16);
@@ -127,15 +128,15 @@ std::string journal_file_name(std::uint32_t salt, std::uint64_t number) {
 
 std::optional<std::uint32_t> salt_of_journal_file(std::string_view name) {
   if (!name.ends_with(journal_file_suffix) && !name.ends_with(kept_journal_file_suffix)) return std::nullopt;
-  return number_in_journal_name<std::uint32_t>(name);
+  return number_in_journal_name<std::uint32_t>(name, journal_name_prefix);
 }
 
 std::string journal_id_file_name(journal_id id) {
-  return fmt::format("{}{:016x}.tmp", journal_name_prefix, id.value());
+  return fmt::format("{}{:016x}.cleaned", journal_id_prefix, id.value());
 }
 
 std::optional<journal_id> id_of_journal_id_file(std::string_view name) {
-  const journal_id id{number_in_journal_name<std::uint64_t>(name).value_or(0)};
+  const journal_id id{number_in_journal_name<std::uint64_t>(name, journal_id_prefix).value_or(0)};
   return id != journal_id{} && name == journal_id_file_name(id) ? std::optional(id) : std::nullopt;
 }
 

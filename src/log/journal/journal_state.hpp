@@ -25,6 +25,9 @@ struct journal_state {
   void flush_done(const flush_job& job) noexcept;
 };
 
+// If the file with the ID was deleted, the log leaves the journal alone until a flush has created it again.
+void check_journal_id(partition_log& log);
+
 // Before a truncation: syncs the batches that may be only in the journal, and then removes the log's ID for good.
 result<void> leave_journal(partition_log& log);
 

@@ -31,9 +31,20 @@ void enter_journal(partition_log& log, journal_id id) {
   if (s == nullptr || s->journal.barrier != journal_state::never) return;
   if (s->journal.id == journal_id{}) s->journal.id = id;
   const auto path = log.directory() + '/' + journal_id_file_name(s->journal.id);
-  if (!log_upkeep::disk_of(log).open(path, open_mode::create)) return;
+  // Only the name counts. The text keeps cleanup jobs for empty files away.
+  const auto created = log_upkeep::disk_of(log).open(path, open_mode::create);
+  const auto text = as_bytes("Names this log in the journal. Do not delete it.\n");
+  if (!created || !(*created)->write_at({&text, 1}, 0)) return;
   s->names_changed();
   s->journal.barrier = s->sequence;
+}
+
+void check_journal_id(partition_log& log) {
+  auto* s = log_upkeep::state_of(log);
+  if (s == nullptr || s->journal.id == journal_id{}) return;
+  if (log_upkeep::disk_of(log).exists(log.directory() + '/' + journal_id_file_name(s->journal.id))) return;
+  s->journal.barrier = journal_state::never;
+  s->wants_flush = true;
 }
 
 journal_id journal_id_of(const partition_log& log) noexcept {
@@ -76,9 +87,9 @@ bool journal_range_done(partition_log& log, const journal_range& range) noexcept
   return true;
 }
 
-std::optional<std::uint64_t> pinned_journal_position(const partition_log& log) noexcept {
+journal_pin journal_pin_of(const partition_log& log) noexcept {
   const auto* s = log_upkeep::state_of(log);
-  return s != nullptr && s->journal.pin ? std::optional(*s->journal.pin) : std::nullopt;
+  return s != nullptr ? s->journal.pin : nullptr;
 }
 
 void journal_state::flush_prepared(const flush_job& job) noexcept {

@@ -1,6 +1,7 @@
 #include "jackdaw/log/recovered_journal.hpp"
 
 #include <algorithm>
+#include <set>
 
 #include "jackdaw/base/endian.hpp"
 
@@ -36,6 +37,7 @@ result<void> recovered_journal::load_file(const std::string& name, std::uint32_t
   for (const auto& one : content.entries)
     (*entries)[one.log].push_back({one.end, static_cast<std::uint32_t>(files_.size()), one.position});
   files_.push_back(name);
+  is_removed_.push_back(false);
   return {};
 }
 
@@ -82,34 +84,42 @@ result<void> recovered_journal::for_each(journal_id log, offset after, const vis
 void recovered_journal::release(journal_id log) { entries_.lock()->erase(log); }
 
 // An error means that it is unknown, for example because a directory was renamed meanwhile.
-result<bool> recovered_journal::is_needed() {
-  if (entries_.lock()->empty()) return false;
-  const auto has_entries = [this](const directory_entry& entry) {
-    return end_of(id_of_journal_id_file(entry.name).value_or(journal_id{})) != no_offset;
-  };
-  const auto is_user = [&](const std::string& name) -> result<bool> {
-    const auto files = disk_.list(directory_ + '/' + name);
-    if (!files) return files.error();
-    return std::ranges::any_of(*files, has_entries);
-  };
-  if (const auto still = last_user_.empty() ? false : is_user(last_user_); still && *still) return true;
+result<void> recovered_journal::forget_missing_logs() {
   const auto listed = disk_.list(directory_);
   if (!listed) return listed.error();
+  std::vector<std::string> users;
+  std::set<journal_id> found;
   for (const auto& entry : *listed) {
     // The names of all directories of logs have a dash. Others, such as lost+found, may be unreadable.
     if (!entry.is_directory || !entry.name.contains('-')) continue;
-    last_user_ = entry.name;
-    if (auto found = is_user(entry.name); !found || *found) return found;
+    const auto files = disk_.list(directory_ + '/' + entry.name);
+    if (!files) return files.error();
+    for (const auto& one : *files) {
+      const auto id = id_of_journal_id_file(one.name);
+      if (id && end_of(*id) != no_offset && found.insert(*id).second)
+        users.push_back(directory_ + '/' + entry.name + '/' + one.name);
+    }
   }
-  return false;
+  std::erase_if(*entries_.lock(), [&found](const auto& log) { return !found.contains(log.first); });
+  users_ = std::move(users);
+  return {};
 }
 
 void recovered_journal::remove_if_unused() {
-  if (files_.empty() || is_removed_) return;
-  if (const auto needed = is_needed(); !needed || *needed) return;
-  entries_.lock()->clear();
-  for (const auto& name : files_) static_cast<void>(disk_.remove(directory_ + '/' + name));
-  is_removed_ = true;
+  if (!std::ranges::contains(is_removed_, false)) return;
+  const auto logs = entries_.lock()->size();
+  const auto exists = [this](const std::string& path) { return disk_.exists(path); };
+  if (users_ && logs != 0 && users_->size() == logs && std::ranges::all_of(*users_, exists)) return;
+  if (logs != 0 && !forget_missing_logs()) return;
+  std::vector<bool> is_needed(files_.size());
+  for (const auto entries = entries_.lock(); const auto& [log, locations] : *entries) {
+    for (const auto& one : locations) is_needed[one.file] = true;
+  }
+  for (std::size_t i = 0; i < files_.size(); ++i) {
+    if (is_needed[i] || is_removed_[i]) continue;
+    static_cast<void>(disk_.remove(directory_ + '/' + files_[i]));
+    is_removed_[i] = true;
+  }
 }
 
 result<void> recovered_journal::close() {
@@ -120,7 +130,8 @@ result<void> recovered_journal::close() {
   for (const auto& entry : *listed) {
     if (!salt_of_journal_file(entry.name) || !entry.name.ends_with(journal_file_suffix)) continue;
     const auto path = directory_ + '/' + entry.name;
-    const bool is_kept = !is_removed_ && std::ranges::contains(files_, entry.name);
+    const auto earlier = std::ranges::find(files_, entry.name);
+    const bool is_kept = earlier != files_.end() && !is_removed_[static_cast<std::size_t>(earlier - files_.begin())];
     has_renamed = has_renamed || is_kept;
     if (auto done = is_kept ? disk_.rename(path, path + std::string(kept_journal_file_suffix)) : disk_.remove(path);
         !done)

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 
 #include "jackdaw/base/random.hpp"
+#include "jackdaw/log/deleted_segments.hpp"
 #include "journal_fixture.hpp"
 
 namespace jackdaw::log {
@@ -57,9 +58,29 @@ TEST_F(journal_test, is_not_replayed_into_a_log_that_an_earlier_release_has_open
   store_abc();
   const auto path = id_file();
   disk.crash(crash_kind::worst);
-  ASSERT_TRUE(path.ends_with(".tmp") && disk.remove(path) && disk.sync_directory(dir));
+  ASSERT_TRUE(path.ends_with(".cleaned") && disk.remove(path) && disk.sync_directory(dir));
   restart();
   EXPECT_THAT(stored(), ElementsAre("a"));
+}
+
+TEST_F(journal_test, a_deleted_id_file_is_created_again) {
+  store_abc();
+  ASSERT_TRUE(disk.remove(id_file()) && disk.sync_directory(dir));
+  std::vector<offset> missing;
+  ASSERT_TRUE(replace_deleted_segments(*log, now, missing));
+  store("d");
+  EXPECT_TRUE(store("e"));
+  restart();
+  EXPECT_THAT(stored(), ElementsAre("a", "b", "c", "d", "e"));
+}
+
+TEST_F(journal_test, an_unopened_log_keeps_only_the_files_with_its_entries) {
+  store_abc();
+  const auto first = journal_files().front();
+  restart();
+  restart();
+  earlier->remove_if_unused();
+  EXPECT_THAT(journal_files(), ElementsAre(first, ::testing::_, ::testing::_));  // two are of this run
 }
 
 TEST_F(journal_test, is_not_replayed_into_a_copy_that_has_other_records) {

@@ -27,7 +27,8 @@ bool fetch_operation::take_acknowledgement(const protocol::fetch_request::fetch_
                                            const fetch_target& target) {
   auto* e = incremental_ && is_replica() ? session_->find(topic.topic_id, topic.topic, target.partition) : nullptr;
   if (e == nullptr || why_not_read(*e) != protocol::error_code::none) return false;
-  const bool is_there = e->target.fetch_id == target.fetch_id && e->target.fetch_offset == target.fetch_offset;
+  const bool is_there = e->target.fetch_id == target.fetch_id && e->target.fetch_offset == target.fetch_offset &&
+                        e->target.log_start == target.log_start;
   if (!e->target.is_ahead && !is_there) return false;
   if (!e->acknowledged) e->acknowledged = std::make_unique<fetch_target>();
   *e->acknowledged = target;

@@ -3,7 +3,7 @@
 #include <fmt/format.h>
 
 #include "context/waits.hpp"
-#include "jackdaw/metadata/settings.hpp"
+#include "partitions/topic_settings.hpp"
 
 namespace jackdaw::broker {
 

@@ -411,6 +411,8 @@ bool partition_roles::fetched(partition& p, const reader_identity& reader, offse
   if (is_first_fetch) progress_.acks().measure(l->acks, reader.replica, l->core.is_in_sync(reader.replica));
   progress_.acks().acknowledged(l->acks, reader.replica, from, p.log().log_end_offset());
   if (l->core.fetched(reader.replica, from, shard_.now.steady, reader.epoch)) progress_.moved(p);
+  if (proposer_ && from < fetch_offset)
+    l->core.has_fetched_to(reader.replica, fetch_offset, shard_.now.steady, avoided_);
   propose_isr(p);
   return again;
 }
@@ -468,14 +470,17 @@ void partition_roles::propose_isr(partition& p) {
 // A timer, since a follower that stays away sends no request that would make this broker look.
 void partition_roles::wait_for_lag(partition& p) {
   auto* l = p.as_leading();
-  if (!proposer_ || l == nullptr || l->isr_timer != timer_queue::handle{}) return;
+  if (!proposer_ || l == nullptr) return;
   const auto due = l->core.wake_at();
-  if (!due) return;
+  if (!due || (l->isr_timer != timer_queue::handle{} && l->isr_timer.when <= *due + std::chrono::milliseconds(1)))
+    return;
+  shard_.timers.cancel(l->isr_timer);
   l->isr_timer =
       shard_.timers.schedule(std::max(*due, shard_.now.steady + std::chrono::milliseconds(1)), [this, key = p.key()] {
         auto* still = table_.find(key);
         if (still == nullptr || still->as_leading() == nullptr) return;
         still->as_leading()->isr_timer = {};
+        if (still->as_leading()->core.time_passed(shard_.now.steady)) progress_.moved(*still);
         propose_isr(*still);
       });
 }

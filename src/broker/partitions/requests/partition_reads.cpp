@@ -238,7 +238,7 @@ std::optional<partition_reads::slow_part> partition_reads::read_one(partition& p
   item.can_stream = job.reader.is_replica() && can_stream(p, from);
   auto slow = read_records(p, item, job, corrupt ? std::min(bound, corrupt->first) : bound, r);
   const bool is_at_end = !slow && item.records.size != 0 && item.records_end >= bound;
-  if (is_at_end && item.can_stream) p.as_leading()->core.sent_all(job.reader.replica, shard_.now.steady);
+  if (is_at_end && job.reader.is_replica()) p.as_leading()->core.sent_all(job.reader.replica, shard_.now.steady);
   item.is_watched = is_at_end && job.pushes();
   if (item.is_watched) cursors_.listen(item, job, bound);
   return slow;

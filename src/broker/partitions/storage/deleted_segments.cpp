@@ -6,6 +6,8 @@
 #include <array>
 
 #include "jackdaw/log/deleted_segments.hpp"
+#include "jackdaw/log/journal_format.hpp"
+#include "jackdaw/log/journaled_log.hpp"
 #include "jackdaw/log/lost_start.hpp"
 #include "partitions/partition.hpp"
 
@@ -13,7 +15,8 @@ namespace jackdaw::broker {
 namespace {
 
 // Only a suspicion, because the log can change meanwhile.
-bool lacks_segment_files(log::disk& d, const std::string& directory, std::size_t expected) {
+bool lacks_log_files(log::disk& d, const std::string& directory, std::size_t expected, log::journal_id journal) {
+  if (journal != log::journal_id{} && !d.exists(directory + '/' + log::journal_id_file_name(journal))) return true;
   const auto is_segment = [](const log::directory_entry& e) { return e.name.size() == 24 && e.name.ends_with(".log"); };
   const auto entries = d.list(directory);
   return !entries || std::cmp_less(std::ranges::count_if(*entries, is_segment), expected);
@@ -37,16 +40,19 @@ task<> find_deleted_segments(shard_context& shard, std::vector<log_lease> logs) 
     log_lease* lease;
     std::string directory;
     std::size_t segments;
+    log::journal_id journal;
     bool is_suspect = false;
   };
   for (auto next = logs.begin(); next != logs.end();) {
     std::vector<listing> job;
     for (; next != logs.end() && job.size() < logs_per_job; ++next) {
-      if (*next) job.push_back({&*next, (*next)->log().directory(), (*next)->log().segment_count()});
+      if (*next)
+        job.push_back(
+            {&*next, (*next)->log().directory(), (*next)->log().segment_count(), log::journal_id_of((*next)->log())});
     }
     if (job.empty()) break;
     co_await on_worker(shard, work_class::bulk, [&job, &disk = shard.disk()] {
-      for (auto& one : job) one.is_suspect = lacks_segment_files(disk, one.directory, one.segments);
+      for (auto& one : job) one.is_suspect = lacks_log_files(disk, one.directory, one.segments, one.journal);
     });
     for (const auto& one : job) {
       if (one.is_suspect) co_await check_segment_files(shard, std::move(*one.lease));

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "context/waits.hpp"
+#include "jackdaw/log/journal.hpp"
 #include "jackdaw/log/log_directory.hpp"
 #include "jackdaw/tier/final_upload.hpp"
 
@@ -24,6 +25,7 @@ struct unwanted_directory {
   log::topic_partition name;
   uuid topic;                                    // a directory of that name that belongs to another topic stays
   std::optional<tier::deleted_log> to_upload{};  // the log is kept for its final upload (context/deleted_logs.hpp)
+  log::journal_pin pin{};                        // until that log is synced
 };
 // Discards the directories that exist. Their names are free when the task ends.
 task<> discard(shard_context& shard, std::vector<unwanted_directory> unwanted);

@@ -15,11 +15,10 @@ constexpr duration checkpoint_flush_interval = std::chrono::microseconds(3'300);
 }  // namespace
 
 journal_rounds::journal_rounds(shard_context& shard, partition_table& table, flush_rounds& flushes,
-                               unique_function<void(partition&)> stored, unique_function<void()> ended)
+                               unique_function<void()> ended)
     : shard_(shard),
       table_(table),
       flushes_(flushes),
-      stored_(std::move(stored)),
       ended_(std::move(ended)),
       directories_(shard.storage().directory_count()),
       wake_(std::make_shared<unique_function<void()>>(shard.pools().waker(shard.id(), [this] { on_woken(); }))) {}
@@ -107,7 +106,7 @@ void journal_rounds::complete(std::size_t directory, const journal_submission& d
     const auto& range = done.ranges[i];
     if (range.is_durable) counters.add<metrics::metric::journal_bytes>(range.size_bytes);
     auto* p = table_.find(done.keys[i]);
-    if (p != nullptr) p->end_journal_write(range) ? stored_(*p) : want(*p);
+    if (p != nullptr) p->end_journal_write(range) ? p->announce_stored() : want(*p);
   }
 }
 
@@ -123,7 +122,7 @@ void journal_rounds::report(std::size_t directory, const result<void>& outcome) 
 
 void journal_rounds::list_for_checkpoint(partition& p) {
   auto& listed = p.notes().journal.listed;
-  const auto position = log::pinned_journal_position(p.log());
+  const auto position = log::journal_pin_of(p.log());
   if (!position || (listed && listed->first == p.directory())) return;
   listed = {p.directory(), *position};
   directories_[p.directory()].pinning.emplace(*position, p.key());
@@ -145,7 +144,7 @@ bool journal_rounds::checkpoint_one(std::size_t directory) {
     auto* p = table_.find(oldest.mapped());
     if (p == nullptr || p->notes().journal.listed != std::pair(directory, oldest.key())) continue;
     p->notes().journal.listed.reset();
-    const auto pinned = log::pinned_journal_position(p->log());
+    const auto pinned = log::journal_pin_of(p->log());
     if (pinned && is_due(*pinned)) {
       flushes_.want(*p);
       return true;

@@ -20,9 +20,8 @@ struct journal_submission;
 
 class journal_rounds {
  public:
-  // `stored` is called when the journal has moved a partition's stored end, and `ended` after all of these.
-  journal_rounds(shard_context& shard, partition_table& table, flush_rounds& flushes,
-                 unique_function<void(partition&)> stored, unique_function<void()> ended);
+  // `ended` is called after completed writes.
+  journal_rounds(shard_context& shard, partition_table& table, flush_rounds& flushes, unique_function<void()> ended);
 
   // Does nothing if all records of the partition are stored.
   void want(partition& p);
@@ -53,7 +52,6 @@ class journal_rounds {
   shard_context& shard_;
   partition_table& table_;
   flush_rounds& flushes_;
-  unique_function<void(partition&)> stored_;
   unique_function<void()> ended_;
   std::vector<directory_state> directories_;
   std::shared_ptr<unique_function<void()>> wake_;
