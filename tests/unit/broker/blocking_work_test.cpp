@@ -40,7 +40,7 @@ class blocking_work : public broker_test {
 };
 
 TEST_F(blocking_work, of_partitions_lives_is_done_by_workers) {
-  test_broker b(1);
+  test_broker b(1, {"jackdaw.log.journal.max.bytes=262144"});
   watch(b);
   ASSERT_EQ(create_topic(b, "t", 3,
                          {{"segment.bytes", "1048576"}, {"retention.ms", "60000"}, {"file.delete.delay.ms", "1000"}}),

@@ -55,6 +55,7 @@ TEST_P(committed_waits, a_transaction_from_before_a_restart_ends_the_wait_though
 }
 
 TEST_P(committed_waits, few_bytes_that_come_while_a_worker_looks_for_aborts_do_not_end_the_wait) {
+  ASSERT_EQ(alter(b, topic_type, "t", "jackdaw.write.caching", "true"), error_code::none);
   const auto p = init();
   ASSERT_EQ(write(p, 0, "aborted"), error_code::none);
   next(p, false);

@@ -155,7 +155,7 @@ TEST_F(compaction, both_policies_at_once) {
 
 TEST_F(compaction, requests_are_answered_while_a_worker_is_at_it) {
   test_broker b(1);
-  create(b);
+  create(b, {{"jackdaw.write.caching", "true"}});
   write(b, {{"a", "1"}, {"a", "2"}, {"b", "1"}});
   b.advance(check_ms);
   b.hold_workers(0);

@@ -15,7 +15,7 @@ using std::chrono::milliseconds;
 const std::string first_segment = "/00000000000000000000.log";
 
 TEST_P(damaged_replicas, a_leader_whose_log_lost_its_end_gives_way_to_one_that_has_everything) {
-  ASSERT_NO_FATAL_FAILURE(begin(1, {{"flush.messages", "3"}}));
+  ASSERT_NO_FATAL_FAILURE(begin(1, {{"flush.messages", "3"}, {"jackdaw.write.caching", "true"}}));
   const auto path = "/data/t-0" + first_segment;
   write(n1, "a");
   const auto end_of_a = cluster.disk(n1).file_size(path).value();
@@ -40,7 +40,7 @@ TEST_P(damaged_replicas, a_leader_whose_log_lost_its_end_gives_way_to_one_that_h
 }
 
 TEST_P(damaged_replicas, a_follower_whose_log_lost_its_end_is_not_in_sync_until_it_has_it_again) {
-  ASSERT_NO_FATAL_FAILURE(begin(1, {{"flush.messages", "3"}}));
+  ASSERT_NO_FATAL_FAILURE(begin(1, {{"flush.messages", "3"}, {"jackdaw.write.caching", "true"}}));
   const auto path = "/data/t-0" + first_segment;
   write(n1, "a");
   const auto end_of_a = cluster.disk(n3).file_size(path).value();

@@ -114,6 +114,7 @@ TEST_F(fetch_cursors, a_fetch_without_a_session_reports_a_revoked_permission_wit
 }
 
 TEST_F(fetch_cursors, a_response_without_a_session_has_the_high_watermark_of_an_earlier_write) {
+  ASSERT_EQ(alter(b, topic_type, "t", "jackdaw.write.caching", "true"), error_code::none);
   ASSERT_EQ(produce(b, "t", 0, {"first"}).error_code, error_code::none);
   const auto request = fetch_both(1);
   ASSERT_EQ(values_of(b.decode<response>(b.send(consumer, fetch_version, request), fetch_version)), texts{"0:other"});

@@ -109,7 +109,7 @@ TEST_F(fetch_waits, small_partitions_that_a_worker_reads_neither_crowd_each_othe
 TEST_F(fetch_waits, records_that_come_while_a_worker_reads_end_the_wait) {
   for (const std::int32_t session_epoch : {-1, 0}) {
     for (const std::int32_t written_to : {0, 1}) {
-      test_broker b(1);
+      test_broker b(1, {"jackdaw.log.write.caching=true"});
       fill(b, 3, 100);
       produce(b, "t", 1, {"opens the log"});
       b.disk->set_cached(false);

@@ -74,7 +74,7 @@ TEST_P(lost_tail, a_tie_is_no_unclean_election) {
 }
 
 TEST_P(lost_tail, a_tie_below_the_checkpointed_high_watermark_is_an_unclean_election) {
-  ASSERT_NO_FATAL_FAILURE(write_two_batches("2"));
+  ASSERT_NO_FATAL_FAILURE(write_two_batches("2", {{"jackdaw.write.caching", "true"}}));
   cluster.run_for(seconds(11));
   ASSERT_NO_FATAL_FAILURE(crash_all_and_truncate(broker_id{}, end_of_a));
   ASSERT_NO_FATAL_FAILURE(start_all());

@@ -114,7 +114,7 @@ TEST_F(partitions, the_end_of_an_epoch_is_told_in_every_version) {
 
 // A consumer that has read what a power cut took is told so, and reads what came in its place (KIP-320).
 TEST_F(partitions, what_is_written_after_a_loss_is_of_a_new_epoch) {
-  test_broker b;
+  test_broker b(2, {"jackdaw.log.write.caching=true"});
   fill(b, 6);
   const auto end_of_first_epoch = [&b] {
     protocol::offset_for_leader_epoch_request asked;

@@ -118,6 +118,7 @@ class deleted_beyond_the_leader : public record_deletions {
     kill(n2);
     ASSERT_TRUE(cluster.run_until([this] { return has_isr(n1, {n1}); }));
     write_all(n1, {"b", "c", "d"});
+    ASSERT_TRUE(cluster.run_until([this] { return high_watermark_at(n1) == offset{4}; }));
     ASSERT_EQ(wait_for(delete_before(n1, 4)).error_code, error_code::none);
     ASSERT_EQ(start_at(n1), offset{4});
     cluster.shut_down(n1);

@@ -114,8 +114,12 @@ class replicated_transactions : public replication_test {
   }
   void restart_all_with_log_size(std::uint64_t size) {
     for (const auto id : cluster.ids()) kill(id);
-    for (const auto id : cluster.ids())
-      ASSERT_TRUE(cluster.disk(id).open(log_path, log::open_mode::write_existing).value()->truncate(size));
+    for (const auto id : cluster.ids()) {
+      auto& disk = cluster.disk(id);
+      ASSERT_TRUE(disk.open(log_path, log::open_mode::write_existing).value()->truncate(size));
+      for (const auto entries = disk.list("/data"); const auto& entry : *entries)
+        ASSERT_TRUE(!entry.name.ends_with(".wal") || disk.remove("/data/" + entry.name));
+    }
     for (const auto id : cluster.ids()) cluster.start(id);
     ASSERT_TRUE(cluster.run_until([&] { return leader_of(0) && state_at(*leader_of(0))->isr.size() == 3; }));
   }

@@ -127,7 +127,7 @@ TEST_F(syncs, that_fail_during_maintenance_start_one_recovery) {
 }
 
 TEST_F(syncs, from_before_a_truncation_acknowledge_nothing) {
-  test_broker b(1);
+  test_broker b(1, {"jackdaw.log.write.caching=true"});
   ASSERT_EQ(create_topic(b, "t"), error_code::none);
   ASSERT_EQ(produce(b, "t", 0, {"first"}).error_code, error_code::none);
   auto& store = b.state(0).partitions;
@@ -153,7 +153,7 @@ TEST_F(syncs, from_before_a_truncation_acknowledge_nothing) {
 }
 
 TEST_F(syncs, that_hang_or_keep_failing_reject_their_waiters) {
-  test_broker b(1);
+  test_broker b(1, {"jackdaw.log.write.caching=true"});
   ASSERT_EQ(create_topic(b, "t"), error_code::none);
   ASSERT_EQ(produce(b, "t", 0, {"first"}).error_code, error_code::none);
   auto& p = *b.state(0).partitions.find_open({topic_id_of(b, "t"), partition_id{0}});

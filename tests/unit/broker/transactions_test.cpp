@@ -51,6 +51,7 @@ TEST_F(transactions, an_abort_marker_survives_a_power_failure) {
 }
 
 TEST_F(transactions, an_abort_completes_without_disk_space_for_the_leader_epoch_checkpoint) {
+  ASSERT_EQ(alter(b, topic_type, "t", "jackdaw.write.caching", "true"), error_code::none);
   auto p = init();
   EXPECT_EQ(write(p, 0, "a"), error_code::none);
   int failures = 0;

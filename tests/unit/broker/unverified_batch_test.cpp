@@ -124,7 +124,7 @@ TEST_P(gap_before_last_batch, stays_if_the_leader_has_it_too) {
 }
 
 TEST_P(gap_before_last_batch, that_a_follower_has_copied_does_not_look_corrupt_after_a_crash) {
-  ASSERT_NO_FATAL_FAILURE(write_twelve_batches());
+  ASSERT_NO_FATAL_FAILURE(write_twelve_batches({{"jackdaw.write.caching", "true"}}));
   for (const auto id : {n1, n2, n3}) kill(id);
   for (const auto id : {n1, n2}) add_four_to_base_offset(id, 11);
   ASSERT_TRUE(cluster.disk(n3).open(path, log::open_mode::write_existing).value()->truncate(positions[5]));
