@@ -146,6 +146,13 @@ def allocation_counter() -> pathlib.Path:
         ['cc', '-O2', '-shared', '-fPIC', str(source), '-o', 'count_allocations.so'], directory)) / 'count_allocations.so'
 
 
+def write_delayer() -> pathlib.Path:
+    """A FUSE server that adds write latency to a block device."""
+    source = SETUP / 'delayed_writes.c'
+    return cached(f'delayed-writes-{hashlib.sha256(source.read_bytes()).hexdigest()[:8]}', lambda directory: run(
+        ['cc', '-O2', '-pthread', str(source), '-o', 'delayed_writes'], directory)) / 'delayed_writes'
+
+
 def download_librdkafka(directory: pathlib.Path) -> None:
     run([sys.executable, '-m', 'pip', 'install', '--no-deps', '--only-binary=:all:', '--target', '.',
          f'confluent-kafka=={KIP_848_LIBRDKAFKA}'], directory,

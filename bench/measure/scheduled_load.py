@@ -39,13 +39,13 @@ def now_ms() -> int:
     return int(time.time() * 1000)
 
 
-def keyed_batch(records: int, variant: int) -> bytes:
+def keyed_batch(records: int, variant: int, value_bytes: int = VALUE_BYTES) -> bytes:
     """Incompressible values. Variants differ only in their keys and their CRC."""
     values, encoded = random.Random(0), bytearray()
     for delta in range(records):
         key = struct.pack('>ii', variant, delta)
-        record = b'\0\0' + kafka.varint(delta) + kafka.varint(len(key)) + key + kafka.varint(VALUE_BYTES)
-        record += values.randbytes(VALUE_BYTES) + b'\0'
+        record = b'\0\0' + kafka.varint(delta) + kafka.varint(len(key)) + key + kafka.varint(value_bytes)
+        record += values.randbytes(value_bytes) + b'\0'
         encoded += kafka.varint(len(record)) + record
     checked = struct.pack('>hiqqqhii', 0, records - 1, start_ms(), start_ms(), -1, -1, -1, records) + encoded
     return struct.pack('>qiibI', 0, len(checked) + 9, -1, 2, kafka.crc32c(checked)) + checked
@@ -54,12 +54,12 @@ def keyed_batch(records: int, variant: int) -> bytes:
 start_ms = functools.cache(now_ms)
 
 
-def keyed_batches(records: int, variant_bits: int) -> list[bytes]:
+def keyed_batches(records: int, variant_bits: int, value_bytes: int = VALUE_BYTES) -> list[bytes]:
     """2**variant_bits batches with distinct keys. A CRC is slow in Python, but the XOR of three valid batches is valid too."""
-    first = keyed_batch(records, 0)
+    first = keyed_batch(records, 0, value_bytes)
     batches = [first]
     for bit in range(variant_bits):
-        difference = int.from_bytes(first, 'big') ^ int.from_bytes(keyed_batch(records, 1 << bit), 'big')
+        difference = int.from_bytes(first, 'big') ^ int.from_bytes(keyed_batch(records, 1 << bit, value_bytes), 'big')
         batches += [(int.from_bytes(batch, 'big') ^ difference).to_bytes(len(first), 'big') for batch in batches]
     return batches
 
@@ -80,6 +80,7 @@ def check(api: str, error: int) -> None:
 class Stream:
     """`load` names the row of the report. Metadata and coordinator lookups go to the node `bootstrap`."""
     rate = 0.0           # requests per second
+    phase = 0.0          # the time of the first request, as a fraction of the interval
     request_bytes = 0    # of the record batches in each request
 
     def __init__(self, load: str, cluster: Cluster, bootstrap: int, topic: str) -> None:
@@ -95,6 +96,13 @@ class Stream:
 
     def send(self, number: int) -> None:
         raise NotImplementedError
+
+    def scheduled_at(self, number: int) -> float:
+        """In seconds since the start."""
+        return (number + self.phase) / self.rate
+
+    def count_before(self, seconds: float) -> int:
+        return math.ceil(seconds * self.rate - self.phase)
 
     def client(self, node: int) -> kafka.Client:
         if node not in self.clients:
@@ -139,22 +147,30 @@ class Shape:
     batches: int = 1        # per request, each for another partition
     records: int = 245      # per batch
     variant_bits: int = 0   # see keyed_batches()
+    value_bytes: int = VALUE_BYTES
+    producers: int = 1      # they take turns, so that several requests can be in flight
+
+    def batch_bytes(self) -> int:
+        return len(keyed_batch(self.records, 0, self.value_bytes))
 
 
 class BulkWrites(Stream):
-    def __init__(self, load: str, cluster: Cluster, bootstrap: int, topic: str, shape: Shape, bytes_per_s: float) -> None:
+    """One of the shape's producers, which share `bytes_per_s`."""
+
+    def __init__(self, load: str, cluster: Cluster, bootstrap: int, topic: str, shape: Shape, bytes_per_s: float, producer: int) -> None:
         super().__init__(load, cluster, bootstrap, topic)
-        self.shape = shape
-        self.request_bytes = shape.batches * len(keyed_batch(shape.records, 0))
-        self.rate = bytes_per_s / self.request_bytes
+        self.shape, self.producer, self.phase = shape, producer, producer / shape.producers
+        self.request_bytes = shape.batches * shape.batch_bytes()
+        self.rate = bytes_per_s / self.request_bytes / shape.producers
 
     def prepare(self) -> None:
-        shape, batches = self.shape, keyed_batches(self.shape.records, self.shape.variant_bits)
+        shape, batches = self.shape, keyed_batches(self.shape.records, self.shape.variant_bits, self.shape.value_bytes)
         self.frames = []
-        for first in range(0, max(shape.partitions, len(batches)), shape.batches):
+        step = shape.batches * shape.producers
+        for first in range(shape.batches * self.producer, math.lcm(shape.partitions, len(batches), step), step):
             entries = {index % shape.partitions: batches[index % len(batches)] for index in range(first, first + shape.batches)}
             self.frames.append((first % shape.partitions, produce_frame(self.topic, entries)))
-        for number in range(shape.partitions // shape.batches):
+        for number in range(math.ceil(shape.partitions / step)):
             self.send(number)
 
     def send(self, number: int) -> None:
@@ -231,19 +247,19 @@ class Transactions(Coordinated):
 
 @dataclasses.dataclass
 class Result:
-    """Times are in seconds since the start. Request `n` is scheduled at n / stream.rate."""
+    """Times are in seconds since the start."""
     stream: Stream
     completed_at: Sequence[float]
     retries: int
     stopped_at: float
 
     def numbers(self, start: float, end: float) -> range:
-        return range(math.ceil(start * self.stream.rate), math.ceil(end * self.stream.rate))
+        return range(self.stream.count_before(start), self.stream.count_before(end))
 
     def latencies_ms(self, start: float, end: float) -> list[float]:
         """Of every request scheduled in this interval. An unfinished request, sent or not, counts until the stream stopped."""
-        return [1000 * ((self.completed_at[number] if number < len(self.completed_at) else self.stopped_at) - number / self.stream.rate)
-                for number in self.numbers(start, end)]
+        return [1000 * ((self.completed_at[number] if number < len(self.completed_at) else self.stopped_at)
+                        - self.stream.scheduled_at(number)) for number in self.numbers(start, end)]
 
     def unfinished(self, start: float, end: float) -> int:
         return sum(number >= len(self.completed_at) for number in self.numbers(start, end))
@@ -269,8 +285,8 @@ def run_stream(stream: Stream, seconds: float, parent: Connection) -> None:
     start, completed_at, stream.retries = parent.recv(), array.array('d'), 0
     with contextlib.suppress(Deadline):
         signal.setitimer(signal.ITIMER_REAL, start + seconds + GRACE_S - time.monotonic())
-        for number in range(math.ceil(seconds * stream.rate)):
-            if (wait := start + number / stream.rate - time.monotonic()) > 0:
+        for number in range(stream.count_before(seconds)):
+            if (wait := start + stream.scheduled_at(number) - time.monotonic()) > 0:
                 time.sleep(wait)
             stream.send(number)
             completed_at.append(time.monotonic() - start)

@@ -1,4 +1,4 @@
-"""Clusters of combined nodes that each store their data on a limited volume, and the replacement of a node."""
+"""Clusters of combined nodes that store their data on limited volumes, and the replacement of a node."""
 import subprocess
 import sys
 from collections.abc import Sequence
@@ -17,10 +17,11 @@ SHUTDOWN_TIMEOUT_S = 180   # a graceful shutdown flushes all logs to the limited
 
 class Cluster(clusters.Cluster):
     def __init__(self, volumes: Sequence[Volume]) -> None:
+        """One volume for each node. Nodes can have the same one."""
         super().__init__()
         self.volumes = dict(enumerate(volumes, 1))
         self.brokers = self.controllers = self.nodes = [*self.volumes]
-        self.data = {node: volume.path / 'data' for node, volume in self.volumes.items()}
+        self.data = {node: volume.path / f'data-{node}' for node, volume in self.volumes.items()}
         self.stopped_cpu_s = 0.0
 
     def process(self, node: int) -> subprocess.Popen[bytes]:
