@@ -14,6 +14,7 @@ JOURNAL_BYTES_MAX = VOLUME_BYTES // 50
 class Volume:
     def __init__(self, path: pathlib.Path, file_system: str) -> None:
         self.path, self.image = path, path.with_suffix('.img')
+        self.writer: subprocess.Popen[bytes] | None = None
         path.mkdir()
         with self.image.open('wb') as image:
             image.truncate(VOLUME_BYTES)
@@ -24,10 +25,16 @@ class Volume:
         subprocess.run(['mount', '-o', 'loop', self.image, self.path], check=True)
 
     def unmount(self) -> None:
+        if self.writer:
+            self.writer.wait()
         subprocess.run(['umount', self.path], check=True)
 
     def write_back(self) -> None:
         subprocess.run(['sync', '-f', self.path], check=True)
+
+    def start_write_back(self) -> None:
+        """Does not wait, so a power failure can leave files whose size is on disk, but not all of their data."""
+        self.writer = subprocess.Popen(['sync', '-f', self.path], stderr=subprocess.DEVNULL)
 
     def discard_cache(self) -> None:
         """All I/O fails until the next mount. Writes that have reached the device survive, even without a cache flush."""
