@@ -1,8 +1,8 @@
 // delayed_writes DEVICE MOUNT-POINT MICROSECONDS
 //
-// A FUSE file system with one file, which forwards to a block device and completes no write before the delay has passed.
-// Unlike dm-delay, it needs no device mapper and does not round up to a timer tick. It prints a line when it is mounted,
-// and exits when it is unmounted.
+// A FUSE file system with one file, which forwards to a block device and completes no write before the delay has
+// passed. Unlike dm-delay, it needs no device mapper and does not round up to a timer tick. It prints a line when it is
+// mounted, and exits when it is unmounted.
 #define _GNU_SOURCE
 #include <errno.h>
 #include <fcntl.h>

@@ -27,11 +27,16 @@ def new_values(count: int) -> list[bytes]:
 
 
 def produce_request(topic: str, partition: int, batch: bytes, acks: int = -1, timeout_ms: int = 20_000) -> dict[str, Any]:
-    return {'acks': acks, 'timeout_ms': timeout_ms, 'topic_data': [{'name': topic, 'partition_data': [{'index': partition, 'records': batch}]}]}
+    data = [{'name': topic, 'partition_data': [{'index': partition, 'records': batch}]}]
+    return {'acks': acks, 'timeout_ms': timeout_ms, 'topic_data': data}
 
 
 def read_records(site: Site, topic: str, partition: int) -> Records:
     return {record.offset: record.value or b'' for record in site.log(topic, partition).committed()}
+
+
+def last_stable_offset(site: Site, topic: str, partition: int) -> int:
+    return site.on_any_broker(lambda client: inventory.offsets(client, topic, partition, [(inventory.LATEST, True)]))[0]
 
 
 def assert_contains(log: Records, expected: Records, what: str) -> None:
@@ -149,7 +154,8 @@ class Consumer(Client):
     def check(self, partition: int, log: Records) -> None:
         name = f'{self.topic}-{partition}'
         offset, _, last_value = self.site.committed_entry(self.topic, self.topic, partition) or (0, -1, '')
-        assert offset >= self.committed.get(partition, 0), f'the committed offset of {name} fell from {self.committed[partition]} to {offset}'
+        acknowledged = self.committed.get(partition, 0)
+        assert offset >= acknowledged, f'the committed offset of {name} fell from {acknowledged} to {offset}'
         assert not offset or log.get(offset - 1) == last_value.encode(), f'the committed offset {offset} of {name} follows a lost record'
         assert_contains(log, self.consumed[partition], f'consumed records of {name}')
 
@@ -174,7 +180,8 @@ class Transactor(Client):
             self.site.request('add_partitions_to_txn', 3, v3_and_below_transactional_id=self.name, v3_and_below_producer_id=self.id,
                               v3_and_below_producer_epoch=self.epoch, v3_and_below_topics=[{'name': self.topic, 'partitions': [partition]}])
         batch = kafka.record_batch([value.encode()], self.id, self.epoch, self.sequences[partition], now_ms(), kafka.TRANSACTIONAL)
-        self.site.request('produce', 12 if self.protocol == 2 else 9, transactional_id=self.name, **produce_request(self.topic, partition, batch))
+        self.site.request('produce', 12 if self.protocol == 2 else 9, transactional_id=self.name,
+                          **produce_request(self.topic, partition, batch))
         self.sequences[partition] += 1
 
     def transact(self, name: str) -> None:
@@ -205,8 +212,7 @@ def check_transactions(site: Site, topic: str, outcomes: dict[str, bool | None],
     seen = collections.Counter[bytes]()
     for partition in range(TRANSACTION_PARTITIONS):
         last = site.write(topic, [b'last'], partition)
-        # Otherwise, a transaction hangs.
-        wait_for(lambda: site.on_any_broker(lambda client: inventory.offsets(client, topic, partition, [(inventory.LATEST, True)]))[0] > last)
+        wait_for(lambda: last_stable_offset(site, topic, partition) > last)   # otherwise, a transaction hangs
         seen.update(site.values(topic, partition))
     assert seen.pop(b'last') >= TRANSACTION_PARTITIONS and set(seen.values()) <= {1}, 'a record was duplicated'
     counts, whole = collections.Counter(value.decode().split()[0] for value in seen), TRANSACTION_PARTITIONS * RECORDS_PER_PARTITION
