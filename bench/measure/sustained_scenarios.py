@@ -74,6 +74,7 @@ CLOUD = Scenario('', iops=3000, latency_us=1000, capacity=LARGE_VOLUME_BYTES)
 SCENARIOS = {
     'default': Scenario('50 MB/s in 250 KB batches to 4 partitions, on an ext4 volume that writes 125 MB/s'),
     'xfs-200': Scenario('200 partitions on XFS', file_system='xfs', shape=Shape(partitions=200)),
+    'xfs-700': Scenario('70 MB/s to 700 partitions on XFS', rate=70, file_system='xfs', shape=Shape(partitions=700)),
     '100-mb': Scenario('100 MB/s', rate=100),
     '5000-partitions': Scenario('5,000 partitions; each request has 5 KB batches for 50 of them', shape=WIDE),
     'compacted': Scenario('A compacted topic with 250 MB of live records', shape=Shape(variant_bits=10), is_compacted=True),

@@ -40,13 +40,14 @@ result<std::optional<offset>> write_batches_again(disk& d, const repair_job& job
   while (true) {
     const auto position = batches.next_position();
     auto step = batches.next();
-    if (!step) return step.error();
-    if (*step == scan_step::end) break;
-    const bool good = *step == scan_step::found && batches.batch().base_offset() >= next && batches.validate();
+    if (step && *step == scan_step::end) break;
+    const bool good = step && *step == scan_step::found && batches.batch().base_offset() >= next && batches.validate();
     if (!good) {
       const auto restored = next > restored_from ? restore_from_journal(d, job, range, position, next) : false;
       if (!restored) return restored.error();
-      return *restored ? write_batches_again(d, job, range, next) : std::optional<offset>{next};
+      if (*restored) return write_batches_again(d, job, range, next);
+      if (!step) return step.error();
+      return std::optional<offset>{next};
     }
     const bytes_view parts[] = {batches.batch().bytes()};
     if (auto written = range.log_file->write_at(parts, batches.position()); !written) return written.error();

@@ -174,13 +174,11 @@ void log_opener::resume_restore() {
   options.recovery_point = std::max(options.recovery_point, content.restoring_until);
 }
 
-// Kafka keeps the journal ID when it changes a log, so an import ends it.
 void log_opener::find_journal_entries() {
   if (content.journal == journal_id{}) return;
-  if (options.journal != nullptr && !content.has_imported_end) journal_end = options.journal->end_of(content.journal);
+  if (options.journal != nullptr) journal_end = options.journal->end_of(content.journal);
   if (journal_end != no_offset) options.clean_shutdown = false;
-  if (content.segments.empty() || content.has_imported_end)
-    content.leftovers.push_back(journal_id_file_name(std::exchange(content.journal, {})));
+  if (content.segments.empty()) content.leftovers.push_back(journal_id_file_name(std::exchange(content.journal, {})));
 }
 
 result<void> log_opener::resume_journal() {
@@ -188,8 +186,15 @@ result<void> log_opener::resume_journal() {
   if (content.journal == journal_id{}) return {};
   s.journal.id = content.journal;
   s.journal.barrier = s.sequence;
-  if (!options.clean_shutdown)
-    return journal_end != no_offset ? replay_journal(log, *options.journal, options.now) : result<void>{};
+  if (journal_end > log.log_end_) {
+    const offset from = log.log_end_;
+    auto replayed = replay_journal(log, *options.journal, options.now);
+    if (log.log_end_ > from)
+      say("restored offsets " + std::to_string(from.value()) + " to " + std::to_string(log.log_end_.value() - 1) +
+          " from the journal");
+    return replayed;
+  }
+  if (!options.clean_shutdown) return {};
   s.journal.next = s.end_mark();
   s.journal.durable_end = log.log_end_;
   return {};

@@ -67,7 +67,8 @@ std::string journal_file_name(std::uint32_t salt, std::uint64_t number);
 // With either suffix.
 std::optional<std::uint32_t> salt_of_journal_file(std::string_view name);
 
-// "journal-<id>.tmp", an empty file in a partition directory. Earlier releases delete it when they open the log.
+// A file in a partition directory. Kafka and earlier releases ignore the journal, so the name makes them delete the
+// file as an unfinished segment when they open the log.
 std::string journal_id_file_name(journal_id id);
 std::optional<journal_id> id_of_journal_id_file(std::string_view name);
 

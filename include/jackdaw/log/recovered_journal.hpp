@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -34,7 +35,7 @@ class recovered_journal {
   // The log has synced all that it has replayed.
   void release(journal_id log);
 
-  // Deletes the files once no subdirectory has a log that needs them. Only one thread at a time may call it.
+  // Deletes each file that no log in a subdirectory needs. Only one thread at a time may call it.
   void remove_if_unused();
   // For a clean shutdown: deletes this run's files too, and keeps those that a log in an orphaned directory still
   // needs.
@@ -47,15 +48,16 @@ class recovered_journal {
     std::uint32_t position = 0;
   };
   result<void> load_file(const std::string& name, std::uint32_t salt);
-  result<bool> is_needed();
+  result<void> forget_missing_logs();
 
   disk& disk_;
   const std::string directory_;
   std::vector<std::string> files_;  // names
+  std::vector<bool> is_removed_;    // as many
   std::vector<std::string> corrupt_files_;
   guarded<std::map<journal_id, std::vector<location>>> entries_;
-  bool is_removed_ = false;
-  std::string last_user_;  // the subdirectory that needed the files at the last check
+  // The paths of the ID files of the logs that had entries at the last check.
+  std::optional<std::vector<std::string>> users_;
 };
 
 }  // namespace jackdaw::log

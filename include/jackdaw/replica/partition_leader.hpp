@@ -64,6 +64,10 @@ class partition_leader {
   bool fetched(broker_id follower, offset fetch_offset, time_point now, broker_epoch epoch = {});
   // The start of the follower's log, from the same fetch.
   void log_starts_at(broker_id follower, offset log_start);
+  // The follower's log end offset, from the same fetch. One outside the ISR that lacks only its sync would never reach
+  // a moving high watermark, so that waits for it briefly.
+  void has_fetched_to(broker_id follower, offset log_end, time_point now, std::span<const broker_id> slow);
+  bool time_passed(time_point now);
   bool isr_decided(std::span<const broker_id> replicas, std::span<const broker_id> isr, std::int32_t partition_epoch,
                    time_point now, std::size_t adding = 0);
   // Does nothing if that proposal isn't open any more: a later one may be.
@@ -101,6 +105,8 @@ class partition_leader {
   acks_all check(offset end) const noexcept;
   // Whether every replica that could be elected has the records before `end`, even below min.insync.replicas.
   bool is_replicated(offset end) const noexcept;
+  // Whether all in-sync followers have stored the records before `end`, and are enough for an ISR.
+  bool can_spare_leader(offset end) const noexcept;
   // The end of a follower's log, nullopt before its first fetch of this epoch.
   std::optional<offset> follower_end(broker_id follower) const noexcept;
   // The log start offset that its last fetch reported, or no_offset.
@@ -145,6 +151,8 @@ class partition_leader {
     time_point moved_at{};  // when `end` last changed
     // The last time when the follower had all of the leader's records.
     time_point caught_up_at{};
+    bool is_joining = false;                    // the high watermark waits for it
+    std::optional<time_point> joining_since{};  // of its last attempt
   };
 
   follower_state* find(broker_id id) noexcept;

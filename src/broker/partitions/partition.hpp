@@ -50,6 +50,7 @@ class partition_host {
   virtual void on_corrupt(partition& p, offset at) = 0;
   // Starts the flush or the recovery that the log needs.
   virtual void make_durable(partition& p) = 0;
+  virtual void on_stored(partition& p) = 0;
   // Has partition::take_waiting() called in a later turn.
   virtual void resume_later(const partition_key& key) = 0;
   virtual bool is_handing_over(const partition& p) const = 0;
@@ -214,6 +215,14 @@ class partition {
   // The records below it count for the high watermark: they are on disk, or were appended with write caching.
   offset stored_end() const noexcept { return stored_end_; }
   bool has_unstored_records() const noexcept { return stored_end_ < log_->log_end_offset(); }
+  // Some records below the stored end may not be on disk.
+  bool has_cached_records() const noexcept { return log_->recovery_point() < cached_end_; }
+  // For a new segment, for example, or because write caching was turned off.
+  bool wants_flush() const noexcept {
+    return log_->wants_flush() || (has_cached_records() && !log_->config().write_caching);
+  }
+  // Call it after a flush, a journal write, a recovery or a move. It can complete requests.
+  void announce_stored() { host_.on_stored(*this); }
   // The same for acks=1.
   offset written_end() const noexcept { return awaits_sync() ? stored_end_ : log_->log_end_offset(); }
   // The topic's flush settings require a sync before the last records count as stored.
@@ -306,6 +315,7 @@ class partition {
   log::flush_state unflushed_;
   offset must_sync_to_{0};
   offset stored_end_;
+  offset cached_end_{0};  // of the last append with write caching
   replica::health health_;
 
   std::shared_ptr<leased_log> leases_;  // null until the first lease

@@ -7,6 +7,7 @@
 #include "jackdaw/controller/longest_logs.hpp"
 #include "jackdaw/controller/replication_defaults.hpp"
 #include "jackdaw/coordinator/views/state_records.hpp"
+#include "jackdaw/log/journaled_log.hpp"
 
 namespace jackdaw::broker {
 
@@ -82,12 +83,14 @@ void partition_changes::remove_deleted(const metadata::image& before, const tier
   const log::topic_partition name{topic.name, partition};
   const bool may_keep = !taken_.has_log(name) && keeps_deleted_logs(shard_, *shard_.image);
   auto deleted = may_keep ? describe_deleted_log(shard_, before, topic, partition) : std::nullopt;
+  log::journal_pin pin;
   if (const auto* p = deleted ? table_.find(key) : nullptr) {
     deleted->start = p->log().log_start_offset();
     deleted->recovery_point = p->log().recovery_point();
+    pin = log::journal_pin_of(p->log());
   }
   remove(key, name, {error_code::unknown_topic_or_partition, "the topic was deleted"});
-  if (deleted && taken_.has_log(name)) to_upload_.emplace(key, std::move(*deleted));
+  if (deleted && taken_.has_log(name)) to_upload_.try_emplace(key, std::move(*deleted), std::move(pin));
 }
 
 void partition_changes::apply_partitions(const metadata::delta& change) {
@@ -234,7 +237,8 @@ void partition_changes::discard_directory(std::size_t directory, const log::topi
 void partition_changes::discard_all(std::vector<unwanted_directory> unwanted) {
   if (unwanted.empty()) return;
   for (auto& u : unwanted) {
-    if (auto kept = to_upload_.extract({u.topic, u.name.partition})) u.to_upload = std::move(kept.mapped());
+    if (auto kept = to_upload_.extract({u.topic, u.name.partition}))
+      std::tie(u.to_upload, u.pin) = std::move(kept.mapped());
   }
   if (is_closing_) {
     held_.insert(held_.end(), unwanted.begin(), unwanted.end());

@@ -34,6 +34,7 @@ result<void> replace_deleted_segments(partition_log& log, timestamp_ms now, std:
     const auto size = d.file_size(segment_path(directory, one.base(), ".log"));
     return !size && size.error().code == errc::not_found;
   };
+  check_journal_id(log);
   if (s == nullptr || s->swap || std::ranges::none_of(s->segments, is_deleted)) return {};
   log.release_files();
   s->epochs_changed = ++s->sequence;

@@ -202,7 +202,8 @@ void test_cluster::answer_knock() {
 
 void test_cluster::sim_environment::run_on_worker(broker::work_class what, unique_function<void()> work,
                                                   unique_function<void()> done) {
-  const bool hangs = owner.is_disk_hung && what == broker::work_class::quorum;
+  const bool hangs = what == broker::work_class::quorum ? owner.is_disk_hung
+                                                        : what == broker::work_class::sync && owner.are_syncs_hung;
   (hangs ? hung_jobs : jobs).emplace_back(std::move(work), std::move(done));
 }
 
@@ -212,6 +213,11 @@ void test_cluster::hang_metadata_disk(broker_id id, bool is_hung) {
   for (auto& env : node_of(id).environments) {
     for (auto& job : std::exchange(env->hung_jobs, {})) env->jobs.push_back(std::move(job));
   }
+}
+
+void test_cluster::hang_data_syncs(broker_id id, bool is_hung) {
+  node_of(id).are_syncs_hung = is_hung;
+  if (!is_hung) hang_metadata_disk(id, false);
 }
 
 bool test_cluster::step() {

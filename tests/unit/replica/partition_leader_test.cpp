@@ -31,6 +31,28 @@ TEST(partition_leader, alone_commits_what_it_holds) {
   EXPECT_EQ(l.wake_at(), std::nullopt);
 }
 
+TEST(partition_leader, the_high_watermark_waits_for_the_sync_of_a_joining_follower) {
+  auto l = make({b1, b2}, {b1}, offset{10}, offset{10});
+  l.appended(offset{20}, t0);
+  l.fetched(b2, offset{15}, t0);
+  l.has_fetched_to(b2, offset{20}, t0, {});
+  EXPECT_FALSE(l.appended(offset{30}, t0));
+  EXPECT_EQ(l.propose_isr(t0), std::nullopt);
+  l.fetched(b2, offset{20}, t0);
+  EXPECT_THAT(l.propose_isr(t0).value().isr, ElementsAre(b1, b2));
+}
+
+TEST(partition_leader, a_joining_follower_whose_sync_hangs_delays_the_high_watermark_only_briefly) {
+  auto l = make({b1, b2}, {b1}, offset{20}, offset{20});
+  l.fetched(b2, offset{15}, t0);
+  l.has_fetched_to(b2, offset{20}, t0, {});
+  l.appended(offset{30}, t0);
+  EXPECT_LT(l.wake_at().value(), t0 + seconds(1));
+  EXPECT_TRUE(l.time_passed(l.wake_at().value()));
+  l.has_fetched_to(b2, offset{30}, t0 + seconds(1), {});
+  EXPECT_TRUE(l.appended(offset{40}, t0 + seconds(1)));
+}
+
 TEST(partition_leader, one_replica_satisfies_any_min_insync_replicas) {
   auto l = make({b1}, {b1}, offset{0}, offset{0}, 2);
   EXPECT_TRUE(l.has_enough_replicas());

@@ -2,6 +2,9 @@
 
 #include <fmt/format.h>
 
+#include <algorithm>
+#include <functional>
+
 #include "context/deleted_logs.hpp"
 #include "jackdaw/base/random.hpp"
 
@@ -36,6 +39,19 @@ result<void> remove_in_place(log::disk& d, const std::string& directory) {
   return d.remove_all(directory);
 }
 
+// The journal will not keep the last records for the final upload. After an error, the upload gets what is left.
+void sync_last_segments(log::disk& d, const std::string& directory, offset recovery_point) {
+  auto entries = d.list(directory);
+  if (!entries) return;
+  std::ranges::sort(*entries, std::greater(), &log::directory_entry::name);
+  for (const auto& entry : *entries) {
+    if (!entry.name.ends_with(".log")) continue;
+    if (const auto segment = d.open(directory + '/' + entry.name, log::open_mode::write_existing))
+      static_cast<void>((*segment)->sync());
+    if (entry.name <= fmt::format("{:020}.log", recovery_point.value())) break;
+  }
+}
+
 void rename_all(log::disk& d, std::vector<renaming>& renamings, timestamp_ms now) {
   std::vector<renaming*> to_keep;
   for (auto& r : renamings) {
@@ -44,6 +60,7 @@ void rename_all(log::disk& d, std::vector<renaming>& renamings, timestamp_ms now
     if (r.is_kept()) to_keep.push_back(&r);
   }
   d.do_together(to_keep.size(), [&](std::size_t i) {
+    sync_last_segments(d, to_keep[i]->from, to_keep[i]->unwanted->to_upload->recovery_point);
     to_keep[i]->marked = mark_deleted_log(d, to_keep[i]->from, *to_keep[i]->unwanted->to_upload);
   });
   for (auto& r : renamings) {

@@ -9,7 +9,6 @@
 #include <memory>
 #include <vector>
 
-#include "context/journal_queue.hpp"
 #include "context/shard_context.hpp"
 #include "context/timer.hpp"
 #include "flush_rounds.hpp"
@@ -17,11 +16,12 @@
 
 namespace jackdaw::broker {
 
+struct journal_submission;
+
 class journal_rounds {
  public:
-  // `stored` is called when the journal has moved a partition's stored end, and `ended` after all of these.
-  journal_rounds(shard_context& shard, partition_table& table, flush_rounds& flushes,
-                 unique_function<void(partition&)> stored, unique_function<void()> ended);
+  // `ended` is called after completed writes.
+  journal_rounds(shard_context& shard, partition_table& table, flush_rounds& flushes, unique_function<void()> ended);
 
   // Does nothing if all records of the partition are stored.
   void want(partition& p);
@@ -52,11 +52,9 @@ class journal_rounds {
   shard_context& shard_;
   partition_table& table_;
   flush_rounds& flushes_;
-  unique_function<void(partition&)> stored_;
   unique_function<void()> ended_;
   std::vector<directory_state> directories_;
-  unique_function<void()> waker_;
-  journal_waker wake_;
+  std::shared_ptr<unique_function<void()>> wake_;
   bool is_closed_ = false;
   task_scope tasks_{shard_.tasks};
   timer next_checkpoint_{shard_.timers, tasks_};
