@@ -67,6 +67,8 @@ def is_compacted_away(value, segment):
 def lose_power(broker, segment, flushed):
     """Drops the unflushed tail, and changes the boot ID by which the broker tells a reboot from a crash."""
     os.truncate(segment, flushed)
+    for journal in broker.data.glob('journal-*.wal'):   # as with write caching
+        journal.unlink()
     boot = pathlib.Path('/proc/sys/kernel/random/boot_id').read_bytes().strip()
     for file in filter(pathlib.Path.is_file, broker.data.rglob('*')):
         if file.stat().st_size < 100_000 and boot in file.read_bytes():

@@ -36,6 +36,8 @@ class LostRecords(unittest.TestCase):
         for path in (path for base in bases for path in files(base)):
             path.unlink()
         for broker in brokers:
+            for path in broker.data.glob('journal-*.wal'):
+                path.unlink()
             broker.launch()
         return topic
 

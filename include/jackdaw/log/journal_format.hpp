@@ -1,4 +1,4 @@
-// The bytes of a journal file (docs/development/formats/journal.md). Pure.
+// The bytes of a journal file (docs/development/durability.md). Pure.
 #pragma once
 
 #include <cstddef>

@@ -2,6 +2,9 @@
 
 #include <algorithm>
 #include <chrono>
+#include <numeric>
+
+#include "context/waits.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -17,9 +20,34 @@ void slow_follower_watch::add(std::vector<replica::ack_summary> summaries, time_
     for (const broker_id id : published_) rule_.forget(id, at);
   } else {
     std::erase_if(summaries, [this](const auto& summary) { return !epochs_.contains(summary.replica); });
+    add_own_disk(summaries);
     rule_.add(summaries, at, timeout);
   }
   update();
+}
+
+// When a shared volume stalls, one follower's sync is caught first. Producers then wait, so no other replica has a sync
+// that would show the stall.
+void slow_follower_watch::add_own_disk(std::vector<replica::ack_summary>& summaries) {
+  const auto is_suspect = [this](const replica::ack_summary& one) {
+    return one.silence > replica::slow_followers::delay_allowed && one.replica != shard_.node_id() &&
+           !std::ranges::binary_search(published_, one.replica);
+  };
+  if (probing_since_) {
+    summaries.push_back({.replica = shard_.node_id(), .silence = shard_.now.steady - *probing_since_});
+  } else if (tasks_.is_idle() && std::ranges::any_of(summaries, is_suspect)) {
+    tasks_.spawn(probe_own_disk());
+  }
+}
+
+task<> slow_follower_watch::probe_own_disk() {
+  const auto storage = shard_.server().storage;
+  std::vector<std::size_t> directories(storage->directory_count());
+  std::iota(directories.begin(), directories.end(), std::size_t{0});
+  probing_since_ = shard_.now.steady;
+  co_await on_worker(shard_, work_class::sync, [&] { static_cast<void>(storage->check_directories(directories)); });
+  probing_since_.reset();
+  co_await pause(shard_, replica::slow_followers::delay_allowed);
 }
 
 // A broker whose session has expired keeps its verdict, because it may return just as slow.

@@ -3,6 +3,7 @@
 #pragma once
 
 #include <map>
+#include <optional>
 #include <vector>
 
 #include "context/shard_context.hpp"
@@ -35,6 +36,8 @@ class slow_follower_watch {
 
  private:
   void forget_stopped_brokers();
+  void add_own_disk(std::vector<replica::ack_summary>& summaries);
+  task<> probe_own_disk();
   void update();
   void publish(const std::vector<replica::slow_followers::evidence>& slow);
   void report();
@@ -50,6 +53,8 @@ class slow_follower_watch {
   broker_id reported_to_;
   time_point next_report_ = time_point::min();
   timer next_update_{shard_.timers, shard_.quorum_scope};
+  std::optional<time_point> probing_since_;
+  task_scope tasks_{shard_.quorum_scope};
 };
 
 }  // namespace jackdaw::broker

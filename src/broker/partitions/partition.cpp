@@ -107,9 +107,9 @@ partition::partition(partition_host& host, opened_log opened)
       // Only committed records are deleted, so the log start is a lower bound, whichever checkpoint is older.
       high_watermark_(
           std::max(std::min(opened.high_watermark, log_->log_end_offset()), log_->local_log_start_offset())),
-      unflushed_{0, host.shard.now.wall},
       // Opening has synced the log, unless that failed.
-      stored_end_(log_->needs_repair() ? log_->recovery_point() : log_->log_end_offset()),
+      syncs_{.stored_end = log_->needs_repair() ? log_->recovery_point() : log_->log_end_offset(),
+             .unflushed = {0, host.shard.now.wall}},
       traffic_(std::move(opened.traffic)) {
   after_replay();
 }
@@ -123,8 +123,8 @@ partition::~partition() {
 void partition::after_replay() {
   const auto end = log_->log_end_offset();
   high_watermark_ = std::min(high_watermark_, end);
-  stored_end_ = log_->size_bytes() == 0 ? end : std::min(stored_end_, end);
-  cached_end_ = std::min(cached_end_, end);
+  syncs_.stored_end = log_->size_bytes() == 0 ? end : std::min(syncs_.stored_end, end);
+  syncs_.cached_end = std::min(syncs_.cached_end, end);
   log_->high_watermark_moved(std::min(high_watermark(), end));
   health_.missing().truncate(end);
   readers_.unseen.clear();
@@ -337,10 +337,10 @@ log::append_outcome partition::append(mutable_bytes records, const log::append_o
   if (outcome.error == log::append_error::kafka_storage_error) host_.on_write_error(*this, outcome.storage);
   if (log_->log_end_offset() == end) return outcome;
   // A batch without records moves the log end offset, so the flush settings apply to it too.
-  unflushed_.unflushed_messages += std::max(outcome.records, 1);
-  const auto flush = log::decide_flush(log_->config(), unflushed_, options.now);
-  if (flush == log::flush_decision::now) must_sync_to_ = log_->log_end_offset();
-  note_stored(no_offset);
+  syncs_.unflushed.unflushed_messages += std::max(outcome.records, 1);
+  const auto flush = log::decide_flush(log_->config(), syncs_.unflushed, options.now);
+  if (flush == log::flush_decision::now) syncs_.must_sync_to = log_->log_end_offset();
+  syncs_.note_durable(*log_);
   host_.on_append(*this, outcome.records, records.size(), flush);
   return outcome;
 }
@@ -376,7 +376,7 @@ bool partition::update_log_start() {
 partition::maintenance::~maintenance() {
   JD_ASSERT(p_.log().log_end_offset() == end_, p_.log().log_end_offset().value(), end_.value(), p_.name_.topic);
   if (p_.log().log_start_offset() != start_) p_.host_.on_offsets_changed(p_);
-  if (p_.wants_flush() || (p_.log().needs_repair() && !needed_repair_)) p_.host_.make_durable(p_);
+  if (wants_flush(p_) || (p_.log().needs_repair() && !needed_repair_)) p_.host_.make_durable(p_);
 }
 
 task<result<void>> partition::truncate(log_lease lease, log_truncation wanted) {
@@ -443,28 +443,16 @@ void partition::after_truncation(const result<void>& outcome) {
     host_.on_write_error(*this, outcome.error().code);
   after_replay();
   report_unreplayed(*this);
-  unflushed_.unflushed_messages = std::max<std::int64_t>(0, log_->log_end_offset() - log_->recovery_point());
+  syncs_.unflushed.unflushed_messages = std::max<std::int64_t>(0, log_->log_end_offset() - log_->recovery_point());
   host_.on_offsets_changed(*this);
   host_.make_durable(*this);
 }
 
 // ---- durability
 
-void partition::note_stored(offset durable_end) noexcept {
-  const bool is_cached = log_->config().write_caching && !awaits_sync();
-  stored_end_ = is_cached ? log_->log_end_offset() : std::max(stored_end_, durable_end);
-  if (is_cached) cached_end_ = stored_end_;
-}
-
-std::optional<log::journal_range> partition::begin_journal_write(std::uint32_t limit_bytes,
-                                                                 const log::journal_pin& pin) {
-  host_.use_files(*this);
-  return log::take_journal_range(*log_, limit_bytes, pin);
-}
-
 bool partition::end_journal_write(const log::journal_range& range) {
   const bool is_durable = log::journal_range_done(*log_, range);
-  if (is_durable) note_stored(range.end);
+  if (is_durable) syncs_.note_durable(*log_, range.end);
   return is_durable;
 }
 
@@ -472,7 +460,7 @@ log::flush_job partition::begin_flush() {
   host_.use_files(*this);
   // A topic whose every write is flushed has no use for the journal.
   const auto& config = log_->config();
-  if (!config.write_caching && config.flush_messages > 1 && has_unstored_records())
+  if (!config.write_caching && config.flush_messages > 1 && has_unstored_records(*this))
     log::enter_journal(*log_, log::journal_id{host_.shard.random.next() | 1U});
   return log_->prepare_flush();
 }
@@ -482,18 +470,18 @@ void partition::end_flush(const log::flush_job& job, const result<void>& outcome
   log_->flush_done(job);
   // If another operation on these files has failed meanwhile, this success says nothing about them.
   if (log_->needs_repair()) return;
-  unflushed_ = {std::max<std::int64_t>(0, log_->log_end_offset() - log_->recovery_point()), host_.shard.now.wall};
+  syncs_.unflushed = {std::max<std::int64_t>(0, log_->log_end_offset() - log_->recovery_point()), host_.shard.now.wall};
   if (job.truncations != log_->truncations()) return;
-  if (job.end >= must_sync_to_) must_sync_to_ = offset{0};
-  note_stored(job.end);
+  if (job.end >= syncs_.must_sync_to) syncs_.must_sync_to = offset{0};
+  syncs_.note_durable(*log_, job.end);
 }
 
 bool partition::end_recovery(const log::repair_job& job, const result<log::repair_job::outcome>& outcome) {
   const bool is_done = outcome && log_->repair_done(job, *outcome) && !log_->needs_repair();
-  must_sync_to_ = offset{0};
+  syncs_.must_sync_to = offset{0};
   if (is_done) {
-    unflushed_ = {0, host_.shard.now.wall};
-    note_stored(log_->log_end_offset());
+    syncs_.unflushed = {0, host_.shard.now.wall};
+    syncs_.note_durable(*log_, log_->log_end_offset());
   }
   after_replay();
   report_unreplayed(*this);
@@ -505,9 +493,9 @@ awaited_leases partition::replace_log(std::unique_ptr<log::partition_log> copy, 
   const auto old = std::exchange(log_, std::move(copy));
   directory_ = directory;
   log::inherit(*log_, *old);
-  unflushed_ = {0, host_.shard.now.wall};
-  must_sync_to_ = offset{0};
-  stored_end_ = log_->log_end_offset();
+  syncs_.unflushed = {0, host_.shard.now.wall};
+  syncs_.must_sync_to = offset{0};
+  syncs_.stored_end = log_->log_end_offset();
   update_log_start();  // it may have been lowered during the copy
   host_.on_offsets_changed(*this);
   wake();

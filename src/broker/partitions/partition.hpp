@@ -31,6 +31,7 @@
 #include "partition_extension.hpp"
 #include "partition_notes.hpp"
 #include "partition_role_state.hpp"
+#include "sync_progress.hpp"
 
 namespace jackdaw::broker {
 
@@ -212,26 +213,17 @@ class partition {
   }
 
   // ---- durability (flush_rounds, journal_rounds)
-  // The records below it count for the high watermark: they are on disk, or were appended with write caching.
-  offset stored_end() const noexcept { return stored_end_; }
-  bool has_unstored_records() const noexcept { return stored_end_ < log_->log_end_offset(); }
-  // Some records below the stored end may not be on disk.
-  bool has_cached_records() const noexcept { return log_->recovery_point() < cached_end_; }
-  // For a new segment, for example, or because write caching was turned off.
-  bool wants_flush() const noexcept {
-    return log_->wants_flush() || (has_cached_records() && !log_->config().write_caching);
-  }
+  const sync_progress& syncs() const noexcept { return syncs_; }
+  offset stored_end() const noexcept { return syncs_.stored_end; }
   // Call it after a flush, a journal write, a recovery or a move. It can complete requests.
   void announce_stored() { host_.on_stored(*this); }
   // The same for acks=1.
   offset written_end() const noexcept { return awaits_sync() ? stored_end_ : log_->log_end_offset(); }
   // The topic's flush settings require a sync before the last records count as stored.
-  bool awaits_sync() const noexcept { return must_sync_to_ != offset{0}; }
-  timestamp_ms flush_due() const noexcept { return log::flush_due(log_->config(), unflushed_); }
+  bool awaits_sync() const noexcept { return syncs_.awaits_sync(); }
+  timestamp_ms flush_due() const noexcept { return log::flush_due(log_->config(), syncs_.unflushed); }
   log::flush_job begin_flush();
   void end_flush(const log::flush_job& job, const result<void>& outcome);
-  // As in log/journaled_log.hpp.
-  std::optional<log::journal_range> begin_journal_write(std::uint32_t limit_bytes, const log::journal_pin& pin);
   bool end_journal_write(const log::journal_range& range);
   result<log::repair_job> begin_recovery() { return log_->prepare_repair(); }
   // Can lower the log end offset. True if the log accepts writes again.
@@ -295,7 +287,6 @@ class partition {
   void set_role(role_state next);
   void drop_unused_epoch();
   void after_replay();
-  void note_stored(offset durable_end) noexcept;
   log::truncation_job begin_truncation(log_truncation& wanted);
   result<void> end_truncation(log::truncation_job job, const result<void>& outcome, const log_truncation& wanted);
   void after_truncation(const result<void>& outcome);
@@ -312,10 +303,7 @@ class partition {
   bool is_resume_due_ = false;
   offset high_watermark_;  // unless leading; the leader's core has it then
   offset source_start_{0};
-  log::flush_state unflushed_;
-  offset must_sync_to_{0};
-  offset stored_end_;
-  offset cached_end_{0};  // of the last append with write caching
+  sync_progress syncs_;
   replica::health health_;
 
   std::shared_ptr<leased_log> leases_;  // null until the first lease
@@ -327,5 +315,17 @@ class partition {
   partition_readers readers_;
   partition_notes notes_;
 };
+
+inline bool has_unstored_records(const partition& p) noexcept { return p.stored_end() < p.log().log_end_offset(); }
+// Some records below the stored end may not be on disk.
+inline bool has_cached_records(const partition& p) noexcept { return p.log().recovery_point() < p.syncs().cached_end; }
+// For a new segment, for example, or because write caching was turned off.
+inline bool wants_flush(const partition& p) noexcept {
+  return p.log().wants_flush() || (has_cached_records(p) && !p.log().config().write_caching);
+}
+// As the stored end, for acks=1.
+inline offset written_end(const partition& p) noexcept {
+  return p.awaits_sync() ? p.stored_end() : p.log().log_end_offset();
+}
 
 }  // namespace jackdaw::broker

@@ -74,7 +74,7 @@ void partition_store::on_offsets_changed(partition& p) {
 
 void partition_store::make_durable(partition& p) {
   journal_.want(p);
-  if (p.wants_flush()) flushes_.want(p);
+  if (wants_flush(p)) flushes_.want(p);
   if (p.log().needs_repair()) flushes_.recover(p.key());
 }
 

@@ -1,6 +1,7 @@
 #include "jackdaw/log/segment_swap.hpp"
 
 #include "jackdaw/base/assert.hpp"
+#include "recovery.hpp"
 #include "segment.hpp"
 #include "swap_names.hpp"
 
@@ -56,7 +57,8 @@ result<void> segment_swap::remove_strangers(disk& d) const {
   const std::string own = segment_path("", replaced.front(), "").substr(1);
   for (const auto& entry : *entries) {
     if (!entry.name.ends_with(cleaned_suffix) || entry.name.starts_with(own)) continue;
-    if (entry.name == removal_checkpoint_file()) continue;
+    // The removal checkpoint and the journal ID only look unfinished, for other programs.
+    if (base_of_file(entry.name) == offset{INT64_MAX}) continue;
     if (auto removed = d.remove(directory + '/' + entry.name); !removed) return removed;
   }
   return {};

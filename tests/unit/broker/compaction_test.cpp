@@ -153,6 +153,21 @@ TEST_F(compaction, both_policies_at_once) {
   EXPECT_EQ(explain(b).log_start_offset, 2);
 }
 
+TEST_F(compaction, keeps_the_journal_id_of_its_log) {
+  test_broker b(1, {"log.retention.check.interval.ms=3600000"});
+  create(b);
+  write(b, {{"a", "1"}, {"a", "2"}});
+  b.advance(2000);
+  write(b, {{"b", "1"}});
+  b.advance(backoff_ms);
+  ASSERT_EQ(read_all(b, "t", 0), (std::vector<std::string>{"1:2", "2:1"}));
+  write(b, {{"c", "flushed with a new segment"}});
+  write(b, {{"d", "only in the journal"}});
+  b.crash(crash_kind::worst);
+  b.start();
+  EXPECT_EQ(read_all(b, "t", 0).back(), "4:only in the journal");
+}
+
 TEST_F(compaction, requests_are_answered_while_a_worker_is_at_it) {
   test_broker b(1);
   create(b, {{"jackdaw.write.caching", "true"}});

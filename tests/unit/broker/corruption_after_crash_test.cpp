@@ -8,8 +8,9 @@ class corruption_after_crash : public damaged_replicas {
  protected:
   // Corrupts the last batch on all nodes but one, before the high watermark is checkpointed.
   void crash_all_and_corrupt(broker_id intact, std::size_t byte, crash_kind kind = crash_kind::process) {
-    ASSERT_NO_FATAL_FAILURE(
-        begin(1, {{"min.insync.replicas", "2"}, {"jackdaw.write.caching", "true"}, {"flush.messages", kind == crash_kind::process ? "100" : "1"}}));
+    ASSERT_NO_FATAL_FAILURE(begin(1, {{"min.insync.replicas", "2"},
+                                      {"jackdaw.write.caching", "true"},
+                                      {"flush.messages", kind == crash_kind::process ? "100" : "1"}}));
     write(n1, "a");
     const auto end_of_a = cluster.disk(n1).file_size(path).value();
     write(n1, "b");

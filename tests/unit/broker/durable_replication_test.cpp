@@ -54,6 +54,18 @@ TEST_P(durable_replication, a_leader_whose_syncs_hang_hands_over_with_all_its_re
   EXPECT_TRUE(cluster.run_until([this] { return has_isr(n2, {n1, n2, n3}); }));
 }
 
+TEST_P(durable_replication, a_stall_of_a_shared_volume_removes_no_follower) {
+  ASSERT_NO_FATAL_FAILURE(begin());
+  cluster.hang_data_syncs(n2);
+  const auto sent = send(n1, "a");
+  cluster.run_for(milliseconds(100));
+  for (const auto id : {n1, n3}) cluster.hang_data_syncs(id);
+  cluster.run_for(seconds(2));
+  EXPECT_TRUE(has_isr(n1, {n1, n2, n3}));
+  for (const auto id : {n1, n2, n3}) cluster.hang_data_syncs(id, false);
+  EXPECT_TRUE(cluster.run_until([&] { return sent->arrived; }));
+}
+
 INSTANTIATE_TEST_SUITE_P(seeds, durable_replication, ::testing::Range<std::uint64_t>(0, replication_seeds()));
 
 }  // namespace

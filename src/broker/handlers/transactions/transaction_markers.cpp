@@ -235,7 +235,7 @@ void sync_abort_marker(shard_state& owner, append_job_ptr job, unique_function<v
   auto* p = owner.partitions.find_open({item.topic_id, item.partition});
   if (item.error == error_code::none && (p == nullptr || p->as_leading() == nullptr))
     item.error = error_code::not_leader_or_follower;
-  if (item.error != error_code::none || !p->has_cached_records()) return done(std::move(job));
+  if (item.error != error_code::none || !has_cached_records(*p)) return done(std::move(job));
   job->done = std::move(done);
   owner.partitions.await_flush(*p, std::move(job));
 }

@@ -16,7 +16,7 @@ void hung_syncs::on_silence(duration silence) {
 
 task<> hung_syncs::hand_over() {
   const auto is_replaceable = [](const partition& p, offset end) {
-    return p.as_leading() != nullptr && p.has_unstored_records() && p.as_leading()->core.can_spare_leader(end);
+    return p.as_leading() != nullptr && has_unstored_records(p) && p.as_leading()->core.can_spare_leader(end);
   };
   std::vector<leader_handovers::leadership> stuck;
   table_.for_each([&](const partition& p) {

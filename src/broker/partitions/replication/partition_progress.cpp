@@ -29,7 +29,7 @@ std::int64_t count_stable(partition& p, std::int64_t bytes) {
 }  // namespace
 
 void partition_progress::appended(partition& p, std::int64_t bytes) {
-  const bool is_held = !p.has_unstored_records();
+  const bool is_held = !has_unstored_records(p);
   auto& l = *p.as_leading();
   const auto end = p.log().log_end_offset();
   JD_ASSERT(end >= l.core.log_end(), end.value(), l.core.log_end().value());
@@ -87,7 +87,7 @@ void partition_progress::follower_committed(partition& p) {
 // ---- appends that wait
 
 bool partition_progress::is_acknowledged(const partition& p, offset end, bool for_all) noexcept {
-  return end <= (for_all ? p.high_watermark() : p.written_end());
+  return end <= (for_all ? p.high_watermark() : written_end(p));
 }
 
 void partition_progress::wait(append_job_ptr job) {
@@ -128,7 +128,7 @@ void partition_progress::release(partition& p, leading& l) {
       item.error_message = "the records were written, but the number of in-sync replicas is below min.insync.replicas";
     }
   }
-  l.for_sync.take_up_to(p.written_end(), ready);
+  l.for_sync.take_up_to(written_end(p), ready);
   answer(std::move(ready));
 }
 

@@ -24,7 +24,7 @@ journal_rounds::journal_rounds(shard_context& shard, partition_table& table, flu
       wake_(std::make_shared<unique_function<void()>>(shard.pools().waker(shard.id(), [this] { on_woken(); }))) {}
 
 void journal_rounds::want(partition& p) {
-  if (p.has_unstored_records() && !std::exchange(p.notes().journal.is_wanted, true))
+  if (has_unstored_records(p) && !std::exchange(p.notes().journal.is_wanted, true))
     directories_[p.directory()].wanted.push_back(p.key());
 }
 
@@ -40,15 +40,14 @@ void journal_rounds::submit(std::size_t directory) {
   const auto status = queue->journal().current();
   auto submission = std::make_shared<journal_submission>();
   bool is_used = false;
-  for (const auto& key : state.wanted) {
+  for (const auto& key : std::exchange(state.wanted, {})) {
     auto* p = table_.find(key);
     if (p == nullptr || !std::exchange(p->notes().journal.is_wanted, false)) continue;
     // Each of these ends by wanting the records again.
-    if (!p->has_unstored_records() || p->awaits_sync() || p->log().is_truncating()) continue;
+    if (!has_unstored_records(*p) || p->awaits_sync() || p->log().is_truncating()) continue;
     is_used = true;
     p->directory() == directory ? add(*p, status, *submission) : flush_instead(*p);
   }
-  state.wanted.clear();
   if (status.needs_file && is_used) grow(directory);
   if (submission->ranges.empty()) return;
   if (!std::exchange(state.is_subscribed, true)) queue->subscribe(wake_);
@@ -61,7 +60,8 @@ void journal_rounds::submit(std::size_t directory) {
 
 void journal_rounds::add(partition& p, const log::journal::status& status, journal_submission& to) {
   if (log::is_journaled(p.log())) return;
-  auto range = p.begin_journal_write(status.sizes.range_limit(), status.pin);
+  auto range = p.maintain(
+      [&](log::partition_log& log) { return log::take_journal_range(log, status.sizes.range_limit(), status.pin); });
   if (!range) return flush_instead(p);
   to.keys.push_back(p.key());
   to.ranges.push_back(std::move(*range));
