@@ -15,7 +15,8 @@ from http_test import get
 from three_nodes import APART, CONTROLLERS_FROM, NODES, Jackdaws
 
 # A checkpoint blocks the only worker that DescribeLogDirs can use. One shard has one connection for forwarded requests.
-SETTINGS = ('jackdaw.disk.threads=1', 'replica.high.watermark.checkpoint.interval.ms=100', 'jackdaw.shards=1')
+SETTINGS = ('jackdaw.disk.threads=1', 'replica.high.watermark.checkpoint.interval.ms=100', 'jackdaw.shards=1',
+            'jackdaw.log.write.caching=true')
 
 
 class SlowDisk(unittest.TestCase):

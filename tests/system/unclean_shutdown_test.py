@@ -13,7 +13,7 @@ SEGMENT = f'orders-0/{0:020}.log'
 
 class SingleNode(unittest.TestCase):
     def setUp(self):
-        self.site = self.enterContext(OneNode())
+        self.site = self.enterContext(OneNode(['jackdaw.log.write.caching=true']))   # or the journal would restore the marker
         self.site.create('orders')
         self.producer = Producer(self.site, 'app')
         self.producer.send('orders', [b'first'])

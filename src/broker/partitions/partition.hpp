@@ -217,8 +217,6 @@ class partition {
   offset stored_end() const noexcept { return syncs_.stored_end; }
   // Call it after a flush, a journal write, a recovery or a move. It can complete requests.
   void announce_stored() { host_.on_stored(*this); }
-  // The same for acks=1.
-  offset written_end() const noexcept { return awaits_sync() ? stored_end_ : log_->log_end_offset(); }
   // The topic's flush settings require a sync before the last records count as stored.
   bool awaits_sync() const noexcept { return syncs_.awaits_sync(); }
   timestamp_ms flush_due() const noexcept { return log::flush_due(log_->config(), syncs_.unflushed); }

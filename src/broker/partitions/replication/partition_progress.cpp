@@ -97,6 +97,8 @@ void partition_progress::wait(append_job_ptr job) {
   JD_ASSERT(w->left > 0, job->items.size());
   w->job = std::move(job);
   const bool for_all = w->job->wait_for_all;
+  // In Kafka, a write to a single replica succeeds with any timeout, even 0.
+  std::int32_t timeout_ms_min = 1000;
   for (std::size_t i = 0; i < w->job->items.size(); ++i) {
     auto& item = w->job->items[i];
     if (item.waits_for.value() < 0) continue;
@@ -107,10 +109,11 @@ void partition_progress::wait(append_job_ptr job) {
       ready.push_back({w, i, item.waits_for});
     } else {
       (for_all ? l->for_all : l->for_sync).add({w, i, item.waits_for});
+      if (l->core.isr_size() > 1) timeout_ms_min = 0;
     }
   }
   if (for_all && w->left > ready.size()) {
-    const auto longest = std::chrono::milliseconds(std::max(w->job->timeout_ms, 0));
+    const auto longest = std::chrono::milliseconds(std::max(w->job->timeout_ms, timeout_ms_min));
     w->timer = shard_.timers.schedule(shard_.now.steady + longest, [this, w] { timed_out(w); });
   }
   answer(std::move(ready));
