@@ -18,7 +18,7 @@ class Writeback(unittest.TestCase):
         data = self.enterContext(tempfile.TemporaryDirectory(prefix='jackdaw-test-', dir='/dev/shm'))
         trace, flag = pathlib.Path(folder, 'trace'), pathlib.Path(folder, 'fail')
         environment = {**preload.build('failing_writeback.c', folder), 'TRACE': str(trace), 'FAIL_FLAG': str(flag)}
-        broker = self.enterContext(Broker('jackdaw.log.write.caching=true', environment=environment, data=f'{data}/data'))
+        broker = self.enterContext(Broker(['jackdaw.log.write.caching=true'], environment=environment, data=f'{data}/data'))
         client = self.enterContext(broker.client())
         client.create_topic('t', 1)
         client.produce('t', 0, [RECORD])
