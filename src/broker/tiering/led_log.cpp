@@ -47,7 +47,8 @@ void led_log::request_sweep(offset from) {
 }
 
 void led_log::discard(const metadata::remote_range& range) const {
-  // The range can have been committed just before it expired or its generation ended. It is then due with those.
+  // The range can have been committed just before it expired or its generation ended. The deletion of expired ranges,
+  // or of that generation, then removes it after the undo period.
   const metadata::remote_deletion ended{key.topic_id, generation};
   const bool is_obsolete = range.end <= remote().start || shard.image->remote_deletions().find(ended) != nullptr;
   if (is_obsolete && deletion_schedule_of(shard).has_undo_period()) return;

@@ -229,6 +229,7 @@ result<findings> recover_partitions(log::disk& d, const std::vector<std::string>
   for (const auto& path : directories) {
     auto listing = partitions::list_for_export(d, path);
     if (!listing) return listing.error();
+    if (listing->logs.empty()) continue;
     log::recovered_journal journal(d, path);
     if (auto loaded = journal.load(listing->is_clean); !loaded) return loaded.error();
     std::vector<std::string> lost(listing->logs.size());

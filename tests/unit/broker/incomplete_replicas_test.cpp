@@ -54,9 +54,10 @@ TEST_P(incomplete_replicas, stay_in_sync_but_are_not_elected_until_they_are_repa
 TEST_P(incomplete_replicas, are_the_last_choice_in_a_failover) {
   ASSERT_NO_FATAL_FAILURE(lose_segment());
   stop(n2);
+  ASSERT_TRUE(cluster.run_until([this] { return leads(n1) || leads(n3); }, seconds(1)));
   EXPECT_TRUE(leads(n3));
   stop(n3);
-  EXPECT_TRUE(leads(n1));
+  EXPECT_TRUE(cluster.run_until([this] { return leads(n1); }, seconds(1)));
   start(n3);
   EXPECT_TRUE(cluster.run_until([this] { return leads(n3); }, seconds(30)));
 }

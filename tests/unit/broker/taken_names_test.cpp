@@ -109,12 +109,18 @@ TEST_F(deleted_topics, may_be_made_again_and_deleted_again_meanwhile) {
 
 TEST_F(deleted_topics, answer_those_who_wait_for_the_next_one_when_the_broker_stops) {
   ASSERT_EQ(create_topic(b, "t", 2), error_code::none);
-  const auto waits = send_produce(b, b.connection(), "t", 0, batch(b, {"lost"}, {}));
+  std::vector<std::shared_ptr<test_broker::answer>> waiting;
+  for (const std::int32_t p : {0, 1}) waiting.push_back(send_produce(b, b.connection(), "t", p, batch(b, {"new"}, {})));
   b.stop();
-  EXPECT_TRUE(waits->arrived);
   b.start();
   EXPECT_EQ(directories(), (std::vector<std::string>{"t-0", "t-1"}));
-  for (const std::int32_t p : {0, 1}) EXPECT_EQ(read_all(b, "t", p), std::vector<std::string>{});
+  // Shard 0 stops last, so it can still append.
+  for (std::int32_t p = 0; const auto& one : waiting) {
+    ASSERT_TRUE(one->arrived);
+    const auto response = b.decode<protocol::produce_response>(one, produce_version);
+    const bool is_written = response.responses.at(0).partition_responses.at(0).error_code == error_code::none;
+    EXPECT_EQ(read_all(b, "t", p++), std::vector<std::string>(is_written ? 1 : 0, "0:new"));
+  }
 }
 
 }  // namespace
