@@ -209,8 +209,8 @@ class produce_operation {
     if (!op->unverified_.empty()) return verify(op);
     if (!op->may_relay()) return op->finish_produce();
     auto& shard = op->r_->home();
-    shard.tasks.spawn(
-        then_call(relay_rejected(shard, op->request_, op->r_->version(), op->answer_), [op] { op->finish_produce(); }));
+    shard.tasks.spawn(then_call(relay_rejected(shard, &op->request_, op->r_->version(), &op->answer_),
+                                [op] { op->finish_produce(); }));
   }
 
   // Other old clients can look like KafkaJS, and rely on the order of their requests.

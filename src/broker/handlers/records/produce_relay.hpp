@@ -10,7 +10,7 @@ namespace jackdaw::broker {
 
 // Sends the batches that this broker did not append, because it is no longer their leader, to the new leaders. Their
 // results replace those in `response`, whose entries are in the order of `request`. The arguments outlive the task.
-task<> relay_rejected(shard_state& shard, const protocol::produce_request& request, std::int16_t version,
-                      protocol::produce_response& response);
+task<> relay_rejected(shard_state& shard, const protocol::produce_request* request, std::int16_t version,
+                      protocol::produce_response* response);
 
 }  // namespace jackdaw::broker
