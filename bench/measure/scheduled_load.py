@@ -47,11 +47,14 @@ def keyed_batch(records: int, variant: int, value_bytes: int = VALUE_BYTES) -> b
         record = b'\0\0' + kafka.varint(delta) + kafka.varint(len(key)) + key + kafka.varint(value_bytes)
         record += values.randbytes(value_bytes) + b'\0'
         encoded += kafka.varint(len(record)) + record
-    checked = struct.pack('>hiqqqhii', 0, records - 1, start_ms(), start_ms(), -1, -1, -1, records) + encoded
+    checked = struct.pack('>hiqqqhii', 0, records - 1, prebuilt_timestamp_ms(), prebuilt_timestamp_ms(), -1, -1, -1, records) + encoded
     return struct.pack('>qiibI', 0, len(checked) + 9, -1, 2, kafka.crc32c(checked)) + checked
 
 
-start_ms = functools.cache(now_ms)
+@functools.cache
+def prebuilt_timestamp_ms() -> int:
+    """For batches that are built once and sent repeatedly. It lies ahead, so that they never count as late records."""
+    return now_ms() + 30 * 60_000
 
 
 def keyed_batches(records: int, variant_bits: int, value_bytes: int = VALUE_BYTES) -> list[bytes]:
@@ -179,7 +182,7 @@ class BulkWrites(Stream):
 
 class SmallWrites(Stream):
     def prepare(self) -> None:
-        self.frame = produce_frame(self.topic, {0: kafka.record_batch([SMALL_VALUE], timestamp_ms=now_ms())})
+        self.frame = produce_frame(self.topic, {0: kafka.record_batch([SMALL_VALUE], timestamp_ms=prebuilt_timestamp_ms())})
         self.send(0)
 
     def send(self, number: int) -> None:
