@@ -41,7 +41,6 @@ partition_store::partition_store(shard_context& context, partition_events& event
       deletions_(shard, table_, progress_, sources_),
       reads_(shard, table_, roles_, progress_, deletions_, throttle_, opener_, sources_),
       comparisons_(shard, table_) {
-  progress_.acks().when_own_sync_is_late([this](duration silence) { hung_syncs_.on_silence(silence); });
   progress_.when_write_fails(
       [this](const partition_key& key, std::size_t directory) { unwritable_.write_failed(key, directory); });
 }
@@ -56,6 +55,7 @@ void partition_store::on_append(partition& p, std::int32_t records, std::size_t 
   table_.activity().topics.count(p.traffic(), {.bytes_in = bytes, .records_in = static_cast<std::uint64_t>(records)},
                                  shard.now.steady);
   progress_.appended(p, static_cast<std::int64_t>(bytes));
+  hung_syncs_.on_append(p);
   roles_.appended(p);
 }
 

@@ -15,6 +15,10 @@ class durable_replication : public replication_test {
     ASSERT_TRUE(cluster.run_until([this] { return leads(n1); }));
     for (int i = 0; i < 3; ++i) ASSERT_EQ(write(n1, "first").error_code, error_code::none);
   }
+  bool is_acknowledged(std::int32_t partition) {
+    const auto sent = send(n1, "v", -1, {}, partition);
+    return cluster.run_until([&] { return sent->arrived; }) && row_of(sent).error_code == error_code::none;
+  }
 };
 
 TEST_P(durable_replication, a_follower_keeps_fetching_but_acknowledges_only_what_it_has_synced) {
@@ -52,6 +56,28 @@ TEST_P(durable_replication, a_leader_whose_syncs_hang_hands_over_with_all_its_re
   ASSERT_TRUE(cluster.run_until([this] { return leads(n2) && high_watermark_at(n2) == offset{5}; }, seconds(5)));
   cluster.hang_data_syncs(n1, false);
   EXPECT_TRUE(cluster.run_until([this] { return has_isr(n2, {n1, n2, n3}); }));
+}
+
+TEST_P(durable_replication, a_leader_hands_over_the_partitions_of_one_hung_disk) {
+  cluster.set(n1, {"log.dirs=/data,/second"});
+  ASSERT_NO_FATAL_FAILURE(start_all());
+  ASSERT_NO_FATAL_FAILURE(make_topic(2));
+  ASSERT_TRUE(cluster.run_until([this] { return leads(n1, 0) && leads(n1, 1); }));
+  for (int i = 0; i < 6; ++i) ASSERT_TRUE(is_acknowledged(i % 2));
+  ASSERT_NE(at(n1, 0)->directory(), at(n1, 1)->directory());
+  cluster.run_for(milliseconds(100));
+  cluster.hang_data_syncs(n1);
+  send(n1, "a");
+  cluster.run_for(milliseconds(50));
+  cluster.hang_only_started_syncs(n1);
+  for (int i = 0; i < 30; ++i) {
+    ASSERT_TRUE(is_acknowledged(1));
+    cluster.run_for(milliseconds(100));
+  }
+  EXPECT_TRUE(leads(n1, 1));
+  ASSERT_TRUE(leads(n2, 0));
+  EXPECT_EQ(high_watermark_at(n2), offset{4});
+  cluster.hang_data_syncs(n1, false);
 }
 
 TEST_P(durable_replication, a_stall_of_a_shared_volume_removes_no_follower) {

@@ -61,6 +61,7 @@ class test_cluster {
   void go_on(broker_id id);
   void hang_metadata_disk(broker_id id, bool is_hung = true);  // no fsync of the metadata log returns
   void hang_data_syncs(broker_id id, bool is_hung = true);     // the same for partitions and journals
+  void hang_only_started_syncs(broker_id id) { node_of(id).are_syncs_hung = false; }
 
   // What this node sends to the other by the connections that it has now is lost, and nobody notices.
   void deafen(broker_id from, broker_id to) {

@@ -74,18 +74,15 @@ void ack_times::summarize_later() {
 void ack_times::summarize() {
   std::vector<replica::ack_summary> summaries;
   bool is_waiting = false;
-  duration own_silence{};
   for (const auto& [id, acks] : replicas_) {
     const bool is_awaited = acks->awaited != 0;
     is_waiting = is_waiting || is_awaited;
     if (is_awaited) acks->summary.silence = shard_.now.steady - std::max(acks->progress_at, resumed_at());
-    if (id == shard_.node_id()) own_silence = acks->summary.silence;
     if (is_awaited || acks->summary.fastest || acks->summary.is_busy)
       summaries.push_back(std::exchange(acks->summary, {id}));
   }
   if (is_waiting) summarize_later();
   if (!summaries.empty()) events_.acks_summarized(std::move(summaries));
-  if (own_silence > ack_summary_interval && own_sync_late_) own_sync_late_(own_silence);
 }
 
 }  // namespace jackdaw::broker

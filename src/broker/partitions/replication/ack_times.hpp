@@ -23,8 +23,6 @@ class ack_times {
   void acknowledged(ack_timers& timers, broker_id replica, offset end, offset log_end);
   // A fetch of the follower has reported a high write rate.
   void note_busy(broker_id follower);
-  // Called with each summary while this broker's own syncs make no progress.
-  void when_own_sync_is_late(unique_function<void(duration)> late) { own_sync_late_ = std::move(late); }
 
  private:
   const std::shared_ptr<replica_acks>& acks_of(broker_id replica);
@@ -34,7 +32,6 @@ class ack_times {
 
   shard_context& shard_;
   partition_events& events_;
-  unique_function<void(duration)> own_sync_late_;
   std::map<broker_id, std::shared_ptr<replica_acks>> replicas_;
   time_point due_ = time_point::max();  // of the next summary
   time_point resumed_at_{};             // after this shard's last stall
