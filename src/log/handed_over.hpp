@@ -1,5 +1,5 @@
 // The file `handed-over` in a partition's directory: what the checkpoints of the data directory are to say of a log
-// that has just moved there. The checkpoints are written some time later.
+// that has just moved there, or has lost segments. The checkpoints are written some time later.
 #pragma once
 
 #include <optional>
@@ -23,6 +23,9 @@ struct handed_over {
   // Nothing if there is no such file.
   static result<std::optional<handed_over>> read(disk& d, const std::string& directory);
 };
+
+// Durably, and creates the file if needed.
+result<void> raise_handed_over(disk& d, const std::string& directory, offset handed_over::*field, offset value);
 
 // Removes the file, since the log is being cut to less than it says: from now on the checkpoints alone count.
 result<void> forget_handed_over(disk& d, const std::string& directory);

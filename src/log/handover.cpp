@@ -50,13 +50,17 @@ result<void> forget_handed_over(disk& d, const std::string& directory) {
   return d.sync_directory(directory);
 }
 
-result<void> hand_over_log_start(disk& d, const std::string& directory, offset log_start) {
+result<void> raise_handed_over(disk& d, const std::string& directory, offset handed_over::*field, offset value) {
   const auto earlier = handed_over::read(d, directory);
   if (!earlier) return earlier.error();
   auto handed = earlier->value_or(handed_over{});
-  handed.log_start = std::max(handed.log_start, log_start);
+  handed.*field = std::max(handed.*field, value);
   const std::string text = handed.encode();
   return replace_file(d, path_in(directory, handed_over_name), as_bytes(text), true);
+}
+
+result<void> hand_over_log_start(disk& d, const std::string& directory, offset log_start) {
+  return raise_handed_over(d, directory, &handed_over::log_start, log_start);
 }
 
 offset handed_over_high_watermark(disk& d, const std::string& directory) {

@@ -76,9 +76,9 @@ result<void> log_opener::open() {
   if (!found) return found.error();
   content = std::move(*found);
   if (auto checked = check_metadata(); !checked) return checked;
+  if (auto taken = take_handed_over(); !taken) return taken;
   if (auto restored = restore_lost_segments(); !restored) return restored;
   if (auto loaded = load_imported_end(); !loaded) return loaded;
-  if (auto taken = take_handed_over(); !taken) return taken;
   if (auto loaded = load_tiered_marker(); !loaded) return loaded;
   resume_restore();
   find_journal_entries();
@@ -149,7 +149,7 @@ bool log_opener::has_added_segment() const {
   return size && *size != 0;
 }
 
-// The checkpoints may be from before the log moved to this data directory.
+// The checkpoints may be from before the log moved to this data directory, or before it lost segments.
 result<void> log_opener::take_handed_over() {
   if (!content.has_moved) return {};
   const auto handed = handed_over::read(d, log.directory_);

@@ -95,8 +95,10 @@ void partition_log::state::swap_ended(segment_swap ended) {
 
 result<void> partition_log::state::limit_recovery(disk& d, const std::string& directory, offset recovery_point,
                                                   offset end) {
-  if (end >= recovery_point) return {};
+  if (end >= std::max(recovery_point, deleted_until)) return {};
   if (auto forgotten = forget_handed_over(d, directory); !forgotten) return forgotten;
+  deleted_until = offset{0};
+  if (end >= recovery_point) return {};
   const auto path = directory + '/' + std::string(recovery_limit_name);
   if (auto written = replace_file(d, path, as_bytes(std::to_string(end.value())), true); !written) return written;
   limited_until = std::max(limited_until, recovery_point);

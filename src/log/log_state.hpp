@@ -112,6 +112,7 @@ struct partition_log::state {
   std::optional<std::int32_t> marked_generation;
   bool is_marker_outdated = false;     // the disk was full
   offset restoring_until = no_offset;  // see restoring_suffix
+  offset deleted_until{0};             // replace_deleted_segments() has stored it as the lowest recovery point
   offset found_until = no_offset;  // snapshots up to here are from an earlier process, which may not have synced them
   offset tail_probed_at = no_offset;  // the log end offset at the last probe of find_evicted_tail()
 

@@ -49,8 +49,14 @@ result<void> replace_deleted_segments(partition_log& log, timestamp_ms now, std:
     done = s->last().size_bytes() == 0 ? s->last().create(d, directory) : log.roll(now);
   }
   if (!done) return done;
+  const auto closed = std::span(s->segments).first(s->segments.size() - 1);
+  // Recovery quarantines the segments after a gap above the recovery point, whose next checkpoint can be a minute away.
+  if (const auto newest = std::ranges::find_last_if(closed, is_deleted); !newest.empty()) {
+    s->deleted_until = std::max(s->deleted_until, newest.front().end());
+    if (done = raise_handed_over(d, directory, &handed_over::recovery_point, s->deleted_until); !done) return done;
+  }
   bool is_oldest = true;
-  for (segment& one : std::span(s->segments).first(s->segments.size() - 1)) {
+  for (segment& one : closed) {
     is_oldest = is_oldest && (one.size_bytes() == 0 || is_deleted(one));
     if (!is_deleted(one)) continue;
     // See log_opener::restore_lost_segments().

@@ -74,6 +74,17 @@ TEST_F(journal_test, a_deleted_id_file_is_created_again) {
   EXPECT_THAT(stored(), ElementsAre("a", "b", "c", "d", "e"));
 }
 
+TEST_F(journal_test, records_after_deleted_segments_survive_without_a_checkpoint) {
+  store_abc();
+  ASSERT_TRUE(disk.remove(dir + "/00000000000000000000.log"));
+  std::vector<offset> missing;
+  ASSERT_TRUE(replace_deleted_segments(*log, now, missing));
+  store("d");
+  EXPECT_TRUE(store("e"));
+  restart();
+  EXPECT_THAT(values(read_all(3)), ElementsAre("d", "e"));
+}
+
 TEST_F(journal_test, an_unopened_log_keeps_only_the_files_with_its_entries) {
   store_abc();
   const auto first = journal_files().front();
