@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <chrono>
-#include <numeric>
 
 #include "context/waits.hpp"
 
@@ -35,19 +34,22 @@ void slow_follower_watch::add_own_disk(std::vector<replica::ack_summary>& summar
   };
   if (probing_since_) {
     summaries.push_back({.replica = shard_.node_id(), .silence = shard_.now.steady - *probing_since_});
-  } else if (tasks_.is_idle() && std::ranges::any_of(summaries, is_suspect)) {
-    tasks_.spawn(probe_own_disk());
+  } else if (std::ranges::any_of(summaries, is_suspect)) {
+    for (std::size_t i = 0; i < shard_.storage().directory_count(); ++i) {
+      if (!shard_.storage().is_failed(i) && probed_.insert(i).second) tasks_.spawn(probe_own_disk(i));
+    }
   }
 }
 
-task<> slow_follower_watch::probe_own_disk() {
+// The first disk that responds ends the silence, because one hung disk of several is no excuse for a follower.
+task<> slow_follower_watch::probe_own_disk(std::size_t directory) {
   const auto storage = shard_.server().storage;
-  std::vector<std::size_t> directories(storage->directory_count());
-  std::iota(directories.begin(), directories.end(), std::size_t{0});
   probing_since_ = shard_.now.steady;
-  co_await on_worker(shard_, work_class::sync, [&] { static_cast<void>(storage->check_directories(directories)); });
+  co_await on_worker(shard_, work_class::sync,
+                     [&] { static_cast<void>(storage->directory(directory).check_writes()); });
   probing_since_.reset();
   co_await pause(shard_, replica::slow_followers::delay_allowed);
+  probed_.erase(directory);
 }
 
 // A broker whose session has expired keeps its verdict, because it may return just as slow.

@@ -4,6 +4,7 @@
 
 #include <map>
 #include <optional>
+#include <set>
 #include <vector>
 
 #include "context/shard_context.hpp"
@@ -37,7 +38,7 @@ class slow_follower_watch {
  private:
   void forget_stopped_brokers();
   void add_own_disk(std::vector<replica::ack_summary>& summaries);
-  task<> probe_own_disk();
+  task<> probe_own_disk(std::size_t directory);
   void update();
   void publish(const std::vector<replica::slow_followers::evidence>& slow);
   void report();
@@ -54,6 +55,7 @@ class slow_follower_watch {
   time_point next_report_ = time_point::min();
   timer next_update_{shard_.timers, shard_.quorum_scope};
   std::optional<time_point> probing_since_;
+  std::set<std::size_t> probed_;  // log directories whose probe is running or recent
   task_scope tasks_{shard_.quorum_scope};
 };
 

@@ -202,8 +202,9 @@ void test_cluster::answer_knock() {
 
 void test_cluster::sim_environment::run_on_worker(broker::work_class what, unique_function<void()> work,
                                                   unique_function<void()> done) {
-  const bool hangs = what == broker::work_class::quorum ? owner.is_disk_hung
-                                                        : what == broker::work_class::sync && owner.are_syncs_hung;
+  const bool is_hung_sync = what == broker::work_class::sync && owner.syncs_to_hang > 0;
+  if (is_hung_sync) --owner.syncs_to_hang;
+  const bool hangs = is_hung_sync || (what == broker::work_class::quorum && owner.is_disk_hung);
   (hangs ? hung_jobs : jobs).emplace_back(std::move(work), std::move(done));
 }
 
@@ -215,9 +216,9 @@ void test_cluster::hang_metadata_disk(broker_id id, bool is_hung) {
   }
 }
 
-void test_cluster::hang_data_syncs(broker_id id, bool is_hung) {
-  node_of(id).are_syncs_hung = is_hung;
-  if (!is_hung) hang_metadata_disk(id, false);
+void test_cluster::hang_data_syncs(broker_id id, int count) {
+  node_of(id).syncs_to_hang = count;
+  if (count == 0) hang_metadata_disk(id, false);
 }
 
 bool test_cluster::step() {

@@ -60,8 +60,7 @@ class test_cluster {
   void pause(broker_id id) { node_of(id).is_paused = true; }
   void go_on(broker_id id);
   void hang_metadata_disk(broker_id id, bool is_hung = true);  // no fsync of the metadata log returns
-  void hang_data_syncs(broker_id id, bool is_hung = true);     // the same for partitions and journals
-  void hang_only_started_syncs(broker_id id) { node_of(id).are_syncs_hung = false; }
+  void hang_data_syncs(broker_id id, int count = 1'000'000);   // of partitions and journals; 0 ends the hang
 
   // What this node sends to the other by the connections that it has now is lost, and nobody notices.
   void deafen(broker_id from, broker_id to) {
@@ -284,7 +283,7 @@ class test_cluster {
     bool is_cut_off = false;
     bool is_paused = false;
     bool is_disk_hung = false;
-    bool are_syncs_hung = false;
+    int syncs_to_hang = 0;
     bool is_known_down = false;  // its peers have noticed
     bool is_later_version = false;
     bool is_old_release = false;
