@@ -97,6 +97,8 @@ add_test(NAME sim_late_truncation COMMAND jackdaw-sim --once --as-found --seed 6
 add_test(NAME sim_recovery_markers COMMAND jackdaw-sim --once --as-found --seed 11 --scenario quorum-loss-old-protocol)
 # A recovery loses commits that have written only some of their markers.
 add_test(NAME sim_partial_commits COMMAND jackdaw-sim --once --as-found --seed 3 --scenario quorum-loss-partial-commits)
+# A preferred election reaches a dedicated controller before the leader has connected to it.
+add_test(NAME sim_early_handover COMMAND jackdaw-sim --once --as-found --seed 811001797 --scenario handovers --shape apart)
 # A reconnect that took a second SYN must not delay the next one.
 add_test(NAME sim_slow_reconnect COMMAND jackdaw-sim --once --as-found --seed 9102173 --scenario steady-hours --shape combined)
 # DeleteRecords expires a segment before its uploader has seen the commit.

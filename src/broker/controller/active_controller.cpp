@@ -7,6 +7,7 @@
 #include <map>
 
 #include "context/calls.hpp"
+#include "context/waits.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/controller/planned_moves.hpp"
 #include "jackdaw/metadata/compact_records.hpp"
@@ -104,7 +105,14 @@ constexpr duration handover_timeout = std::chrono::milliseconds(1500);
 constexpr int handover_rounds_max = 3;
 
 task<> call_leader(shard_context& shard, broker_id leader, protocol::prepare_handover_request request) {
-  const auto response = co_await call(shard, to_broker(leader), request, shard.now.steady + handover_timeout);
+  constexpr duration retry_interval = std::chrono::milliseconds(20);
+  const auto deadline = shard.now.steady + handover_timeout;
+  auto response = co_await call(shard, to_broker(leader), request, deadline);
+  // A new dedicated controller cannot reach a broker until that has connected to it.
+  while (!response && !request.is_cancelled && shard.now.steady + retry_interval < deadline) {
+    co_await pause(shard, retry_interval);
+    response = co_await call(shard, to_broker(leader), request, deadline);
+  }
   if (request.is_cancelled || (response && response->body.error_code == protocol::error_code::none)) co_return;
   shard.log(
       log_level::warning,
