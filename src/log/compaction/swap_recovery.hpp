@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "jackdaw/base/ids.hpp"
 #include "jackdaw/log/disk.hpp"
 
 namespace jackdaw::log {
