@@ -43,13 +43,16 @@ std::vector<std::byte> journal_file_of(bytes_view input) {
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   testing::sim_disk disk(1);
-  log::open_options options{.directory = "/d/t-0", .config = std::make_shared<const log::log_config>()};
+  log::open_options options;
+  options.directory = "/d/t-0";
+  options.config = std::make_shared<const log::log_config>();
   fuzz::expect(disk.create_directories("/d").has_value(), "no directory");
   {
     const auto first = log::partition_log::open(disk, options);
     auto batch = testing::make_batch(1, "v", 1000);
     log::append_scratch scratch;
-    fuzz::expect(first && (*first)->append(batch, {leader_epoch{0}}, scratch).ok(), "no first batch");
+    fuzz::expect(first && (*first)->append(batch, {leader_epoch{0}, timestamp_ms{1000}}, scratch).ok(),
+                 "no first batch");
     log::enter_journal(**first, id);
   }
   const auto file = journal_file_of({reinterpret_cast<const std::byte*>(data), size});

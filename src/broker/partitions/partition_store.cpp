@@ -31,7 +31,7 @@ partition_store::partition_store(shard_context& context, partition_events& event
                 changes_.discard_directory(directory, name, topic);
               }),
       housekeeping_(shard, events, table_),
-      mover_(shard, events, configs_, progress_),
+      mover_(shard, events, configs_),
       cleaner_(shard, table_, progress_, housekeeping_),
       repairer_(shard, table_, roles_, {shard, sources_},
                 {shard, flushes_, progress_, housekeeping_, mover_, cleaner_}),

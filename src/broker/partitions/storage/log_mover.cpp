@@ -41,12 +41,10 @@ bool is_last_piece(const log::partition_log& log, offset from, const log::read_o
 
 // ---- beginning and ending
 
-log_mover::log_mover(shard_context& shard, partition_events& events, topic_configs& configs,
-                     partition_progress& high_watermarks)
+log_mover::log_mover(shard_context& shard, partition_events& events, topic_configs& configs)
     : shard_(shard),
       events_(events),
       configs_(configs),
-      progress_(high_watermarks),
       slots_(shard.pools().moves, shard.pools().waker(shard.id(), [this] { start_next(); })) {}
 
 void log_mover::move(partition& p, std::size_t directory, std::string resumed) {

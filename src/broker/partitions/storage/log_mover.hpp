@@ -19,15 +19,13 @@
 #include "log_copy.hpp"
 #include "partitions/partition_events.hpp"
 #include "partitions/partition_table.hpp"
-#include "partitions/replication/partition_progress.hpp"
 #include "partitions/topic_configs.hpp"
 
 namespace jackdaw::broker {
 
 class log_mover {
  public:
-  log_mover(shard_context& shard, partition_events& events, topic_configs& configs,
-            partition_progress& high_watermarks);
+  log_mover(shard_context& shard, partition_events& events, topic_configs& configs);
 
   // Moves the partition's log to a data directory. If the log is there already, a running move ends. `resumed` is the
   // path of a copy that an earlier run left.
@@ -81,7 +79,6 @@ class log_mover {
   shard_context& shard_;
   partition_events& events_;
   topic_configs& configs_;
-  partition_progress& progress_;
   std::map<partition_key, move_ptr> moves_;  // without cancelled ones
   std::deque<move_ptr> waiting_;             // for their turn; they have no task yet
   budget_waiter slots_;
