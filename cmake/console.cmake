@@ -3,7 +3,7 @@ block()
   set(web ${CMAKE_SOURCE_DIR}/src/console/web)
   set(chart ${CMAKE_SOURCE_DIR}/third_party/chart.js/chart.umd.min.js)
   set(out ${CMAKE_BINARY_DIR}/generated/console_assets)
-  set(generator ${CMAKE_SOURCE_DIR}/cmake/embed_console.py)
+  set(generator ${CMAKE_SOURCE_DIR}/src/console/embed_console.py)
   file(GLOB_RECURSE files CONFIGURE_DEPENDS ${web}/*.html ${web}/*.js ${web}/*.css ${web}/*.svg)
   file(CONFIGURE OUTPUT ${out}.list CONTENT "${files}")  # changes when a file is removed
   add_custom_command(OUTPUT ${out}.cpp

@@ -2,7 +2,7 @@
 # With GCC they save too little to pay for themselves.
 #
 # CMake's own mechanism makes ccache hash the precompiled file, which contains the clone's path. Here ccache only sees the
-# plain header in cmake/precompiled, so clones still share their objects.
+# plain header in tools/precompiled, so clones still share their objects.
 #
 # A change of one of these headers recompiles all its users, so list only what nearly all of them include anyway.
 set(JACKDAW_USERS_OF_handler_headers
@@ -53,7 +53,7 @@ endfunction()
 # The target NAME creates FILE. NAME_usage has the include paths and macros that the header needs.
 function(jackdaw_precompile NAME HEADER LEVEL FILE)
   add_library(${NAME}_usage INTERFACE)
-  target_include_directories(${NAME}_usage INTERFACE ${CMAKE_SOURCE_DIR}/cmake/precompiled ${CMAKE_SOURCE_DIR}/include)
+  target_include_directories(${NAME}_usage INTERFACE ${CMAKE_SOURCE_DIR}/tools/precompiled ${CMAKE_SOURCE_DIR}/include)
   target_link_libraries(${NAME}_usage INTERFACE Boost::headers fmt::fmt)
   target_compile_options(${NAME}_usage INTERFACE -pthread)  # some users get it from RE2, and the options must agree
   if(HEADER MATCHES "_test_")
@@ -69,7 +69,7 @@ function(jackdaw_precompile NAME HEADER LEVEL FILE)
   set_source_files_properties(${source} PROPERTIES OBJECT_DEPENDS "${records}")
   add_library(${NAME}_object OBJECT EXCLUDE_FROM_ALL ${source})
   set_target_properties(${NAME}_object PROPERTIES UNITY_BUILD OFF EXPORT_COMPILE_COMMANDS OFF
-    CXX_COMPILER_LAUNCHER ${CMAKE_SOURCE_DIR}/cmake/with-start-time)
+    CXX_COMPILER_LAUNCHER ${CMAKE_SOURCE_DIR}/tools/with-start-time)
   target_link_libraries(${NAME}_object PRIVATE ${NAME}_usage jackdaw_options)
   target_compile_options(${NAME}_object PRIVATE -${LEVEL} -xc++-header -fpch-instantiate-templates)
   if(NOT HEADER MATCHES "^standard_")

@@ -10,7 +10,7 @@ FROM --platform=$BUILDPLATFORM debian:bookworm-slim AS compiler
 ARG TARGETARCH
 WORKDIR /src
 COPY dev ./
-COPY cmake/toolchain.sh cmake/
+COPY tools/toolchain.sh tools/
 COPY docker/compile docker/
 RUN docker/compile deps "$TARGETARCH"
 

@@ -131,7 +131,7 @@ def run(build: str, selection: str, unavailable: set[str]) -> int:
     status = 0
     if len(results) < len(tests):
         excluded = ['-E', f'^({"|".join(results)})$'] if results else []
-        slots = 2 * int(subprocess.check_output([TESTS.parent / 'cmake/jobs']))   # see jackdaw_reserve_core_per_test
+        slots = 2 * int(subprocess.check_output([TESTS.parent / 'tools/jobs']))   # see jackdaw_reserve_core_per_test
         with tempfile.TemporaryDirectory() as directory:
             report = pathlib.Path(directory, 'junit.xml')
             status = subprocess.call([*ctest(build, selection), *excluded, '--parallel', str(slots), '--output-on-failure',

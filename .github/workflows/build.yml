@@ -65,20 +65,20 @@ jobs:
         run: rm build/packages/jackdaw_kafka-*-any.whl build/packages/jackdaw-kafka-[0-9]*.tgz
       - name: Build and test the image
         run: |
-          version=$(cmake/version number)
+          version=$(tools/version number)
           docker/build-image --tag "jackdaw:$version"
           packaging/smoke-test image "jackdaw:$version"
           docker save "jackdaw:$version" | gzip > "build/packages/jackdaw-$version-image-$ARCHITECTURE.tar.gz"
       - name: Collect the sources of the libraries in the packages and the image
         run: |
-          version=$(cmake/version number)
+          version=$(tools/version number)
           docker run --rm --entrypoint sh "jackdaw:$version" -c 'cat /var/lib/dpkg/status.d/*' > build/image-packages
           docker run --rm --volume "$PWD:/src" --workdir /src debian:12 packaging/library-sources \
             "build/packages/jackdaw-$version-library-sources-$ARCHITECTURE.tar" \
             build/tarball/share/doc/jackdaw/copyright build/image-packages
       - name: Keep each unstripped jackdawd, to symbolize stack traces
         run: |
-          name=build/packages/jackdawd-$(cmake/version number)-symbols
+          name=build/packages/jackdawd-$(tools/version number)-symbols
           gzip < build/pgo/bin/jackdawd > "$name-packages-$ARCHITECTURE.gz"
           docker/build-image --target build --tag jackdaw-build  # the cached stage that compiled the image's programs
           docker run --rm jackdaw-build cat build/release/bin/jackdawd | gzip > "$name-container-$ARCHITECTURE.gz"

@@ -15,7 +15,7 @@ jobs:
     steps:
       - uses: actions/checkout@v6
       - name: Check that the tag matches the version
-        run: test "$GITHUB_REF_NAME" = "v$(cmake/version number)"
+        run: test "$GITHUB_REF_NAME" = "v$(tools/version number)"
 
   test:
     needs: version
@@ -45,7 +45,7 @@ jobs:
           version: v4.2.0
       - name: Package the chart and create a draft release
         run: |
-          image=ghcr.io/${GITHUB_REPOSITORY,,} version=$(cmake/version number)
+          image=ghcr.io/${GITHUB_REPOSITORY,,} version=$(tools/version number)
           packaging/package-chart "$image" build/packages
           cd build/packages
           # Fail before the approval if a file is missing, or has another version than publish.yml expects.

@@ -28,7 +28,7 @@ def build_wheel(wheel_directory: str, config_settings: object = None, metadata_d
     environment = dict(os.environ)
     environment.pop('PYTHONPATH', None)   # pip's build isolation is only valid for this interpreter
     # Never run apt or sudo on behalf of pip. CMake needs neither.
-    script = 'source cmake/toolchain.sh && install_cmake && JACKDAW_NO_INSTALL=1 ./dev package wheel'
+    script = 'source tools/toolchain.sh && install_cmake && JACKDAW_NO_INSTALL=1 ./dev package wheel'
     if subprocess.run(['bash', '-c', script], cwd=ROOT, env=environment, stdin=subprocess.DEVNULL).returncode != 0:
         sys.exit('Failed to build jackdaw-kafka. See the errors above.')
     [wheel] = (ROOT / 'build/packages').glob(f'jackdaw_kafka-*_{platform.machine()}.whl')

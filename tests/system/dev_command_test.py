@@ -353,7 +353,7 @@ class DevCluster(Case):
         servers = 'localhost:9092,localhost:9094,localhost:9096'
         self.write_earlier_data(servers)
         shutil.copy(ROOT / 'dev', self.folder)
-        shutil.copytree(ROOT / 'cmake', self.folder / 'cmake')
+        shutil.copytree(ROOT / 'tools', self.folder / 'tools')
         self.env['JACKDAW_BIN'] = str(JACKDAW.parent)
         self.addCleanup(self.cluster, 'down')
         self.assertEqual(self.cluster('up'), f'Bootstrap servers: {servers}\nConsole: http://localhost:9680/\n')

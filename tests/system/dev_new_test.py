@@ -17,7 +17,7 @@ class New(unittest.TestCase):
             shutil.copytree(ROOT / folder, self.copy / folder)
 
     def new(self, *words):
-        return subprocess.run([sys.executable, ROOT / 'cmake/new.py', *words], cwd=self.copy, capture_output=True, text=True, check=False)
+        return subprocess.run([sys.executable, ROOT / 'tools/new.py', *words], cwd=self.copy, capture_output=True, text=True, check=False)
 
     def assert_in_order(self, path, *parts):
         places = [(self.copy / path).read_text().index(part) for part in parts]

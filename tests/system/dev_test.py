@@ -39,7 +39,7 @@ class Dev(unittest.TestCase):
     def setUp(self):
         # `./dev run` leaves a background build, which may still be exiting during cleanup.
         self.root = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(ignore_cleanup_errors=True)))
-        for name in 'dev', 'cmake/jobs', 'cmake/toolchain.sh', 'packaging/build.sh', 'tests/suites.py':
+        for name in 'dev', 'tools/jobs', 'tools/toolchain.sh', 'packaging/build.sh', 'tests/suites.py':
             write(self.root / name, (ROOT / name).read_text())
         for name in 'calls', 'work':
             write(self.root / name, '')
@@ -321,13 +321,13 @@ class JobCount(unittest.TestCase):
             write(root / 'proc/self/cgroup', cgroup + '\n')
             for name, value in (limits or {}).items():
                 write(root / 'sys/fs/cgroup' / name, f'{value}\n')
-            return runpy.run_path(str(ROOT / 'cmake/jobs'))['job_count'](root, cores)
+            return runpy.run_path(str(ROOT / 'tools/jobs'))['job_count'](root, cores)
 
     def test_is_limited_by_cores_and_available_memory(self):
         self.assertEqual([self.jobs(4, 64), self.jobs(64, 7), self.jobs(4, 1)], [4, 3, 1])
 
     def test_uses_all_cores_if_the_limits_are_unreadable(self):
-        self.assertEqual(runpy.run_path(str(ROOT / 'cmake/jobs'))['job_count'](pathlib.Path(os.devnull), 4), 4)
+        self.assertEqual(runpy.run_path(str(ROOT / 'tools/jobs'))['job_count'](pathlib.Path(os.devnull), 4), 4)
 
     def test_is_limited_by_cgroup_v2(self):
         self.assertEqual(self.jobs(16, 64, '0::/a/b', {'a/b/memory.max': 'max', 'a/memory.max': 8 * GIB, 'a/cpu.max': 'max 100000'}), 4)

@@ -89,7 +89,7 @@ class Sources(unittest.TestCase):
         self.assertEqual(generated.read_text(), source.read_text(), 'run this test with JACKDAW_WRITE_DOCS=1')
 
     def test_chart_has_the_release_version(self):
-        version = run(ROOT / 'cmake/version', 'number').strip()
+        version = run(ROOT / 'tools/version', 'number').strip()
         self.assertIn(f'\nversion: {version}\nappVersion: {version}\n', (CHART / 'Chart.yaml').read_text())
 
 
@@ -108,7 +108,7 @@ class Rendering(unittest.TestCase):
         self.assertEqual(set(re.findall(r'(?m)^[ -]+image: "(.*)"$', template(EVERYTHING | {'image': values}, chart=chart))), {expected})
 
     def test_selects_the_image(self):
-        version = run(ROOT / 'cmake/version', 'number').strip()
+        version = run(ROOT / 'tools/version', 'number').strip()
         self.assert_image('jackdaw:latest', {})   # existing installs rely on this tag
         self.assert_image('a/b:latest', {'repository': 'a/b', 'reference': None})
         self.assert_image('jackdaw:20260101', {'tag': 20260101})
@@ -116,7 +116,7 @@ class Rendering(unittest.TestCase):
         self.assert_image('a:5000/b@sha256:12', {'reference': 'a:5000/b@sha256:12', 'tag': 'ignored'})
 
     def test_released_chart_defaults_to_the_released_image(self):
-        version = run(ROOT / 'cmake/version', 'number').strip()
+        version = run(ROOT / 'tools/version', 'number').strip()
         with tempfile.TemporaryDirectory() as directory:
             run('env', f'PATH={os.path.dirname(HELM)}:{os.environ["PATH"]}', ROOT / 'packaging/package-chart', 'a:5000/b', directory)
             self.assert_image(f'a:5000/b:{version}', {}, f'{directory}/jackdaw-{version}.tgz')

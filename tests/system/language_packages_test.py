@@ -113,7 +113,7 @@ class LanguagePackages(unittest.TestCase):
     def test_pip_builds_a_checkout_with_dev(self):
         checkout = self.work / 'checkout'
         shutil.copytree(ROOT / 'packaging/python', checkout / 'packaging/python')
-        shutil.copytree(ROOT / 'cmake', checkout / 'cmake')
+        shutil.copytree(ROOT / 'tools', checkout / 'tools')
         shutil.copy(ROOT / 'pyproject.toml', checkout)
         (checkout / 'dev').touch(0o755)
         build = (self.python, '-m', 'pip', 'wheel', '--no-index', '--wheel-dir', checkout / 'out', checkout)

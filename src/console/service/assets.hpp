@@ -1,4 +1,4 @@
-// The console's web files. cmake/embed_console.py generates the definition.
+// The console's web files. src/console/embed_console.py generates the definition.
 #pragma once
 
 #include <span>
