@@ -89,19 +89,26 @@ endfunction()
 # main.cpp left out.
 # The word ASIO among LINKS gives the module the precompiled Asio header.
 function(jackdaw_module NAME)
-  jackdaw_library(${NAME} ${NAME} ${NAME} ${ARGN})
+  if(NOT NAME IN_LIST JACKDAW_MODULES)
+    message(FATAL_ERROR "Unknown module ${NAME}: add it to src/layers.txt")
+  endif()
+  jackdaw_library(${NAME} ${NAME} ${NAME} LINKS ${JACKDAW_LINKS_OF_${NAME}} ${ARGN})
 endfunction()
 
-# jackdaw_divided_module(NAME FOLDER...): a module whose folders are libraries of their own.
+# jackdaw_divided_module(NAME): a module whose folders are libraries of their own. Call jackdaw_folder first for those
+# that need options.
 function(jackdaw_divided_module NAME)
   file(GLOB_RECURSE stray CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/src/${NAME}/*.cpp)
   add_library(jackdaw_${NAME} INTERFACE)
-  foreach(folder ${ARGN})
+  foreach(folder ${JACKDAW_FOLDERS_OF_${NAME}})
+    if(NOT TARGET jackdaw_${NAME}_${folder})
+      jackdaw_folder(${NAME} ${folder})
+    endif()
     list(FILTER stray EXCLUDE REGEX "/src/${NAME}/${folder}/")
     target_link_libraries(jackdaw_${NAME} INTERFACE jackdaw_${NAME}_${folder})
   endforeach()
   if(stray)
-    message(FATAL_ERROR "In no folder of ${NAME}: ${stray}")
+    message(FATAL_ERROR "Sources are in no folder of ${NAME}: ${stray}. Add their folder to src/layers.txt")
   endif()
 endfunction()
 
@@ -111,7 +118,8 @@ function(jackdaw_folder MODULE FOLDER)
   if(JACKDAW_QUICK)
     jackdaw_merge_folder(name)
   endif()
-  jackdaw_library(${name} ${MODULE}/${FOLDER} ${MODULE} ${ARGN})
+  jackdaw_library(${name} ${MODULE}/${FOLDER} ${MODULE}
+    LINKS ${JACKDAW_LINKS_OF_${MODULE}_${FOLDER}} ${JACKDAW_LINKS_OF_${MODULE}} ${ARGN})
 endfunction()
 
 # The library jackdaw_NAME of the sources below src/SOURCES, which find private headers from src/PRIVATE on.

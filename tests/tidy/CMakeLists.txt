@@ -10,8 +10,7 @@ add_test(NAME tidy_selftest_messages COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}
 add_test(NAME tidy_changes COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/changes_test.py)
 
 file(GENERATE OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/link.cpp CONTENT "int main() { return 0; }\n")
-foreach(module base metrics protocol events log raft replica schema metadata link tier migration registry controller coordinator security broker disk net http
-    object_store admin console app cli)
+foreach(module ${JACKDAW_MODULES})
   file(GLOB headers CONFIGURE_DEPENDS RELATIVE ${CMAKE_SOURCE_DIR}/include ${CMAKE_SOURCE_DIR}/include/jackdaw/${module}/*.hpp)
   set(sources)
   foreach(header ${headers})
@@ -43,11 +42,8 @@ if(JACKDAW_QUICK)
   return()  # it merges the libraries whose links are checked below
 endif()
 
-foreach(library base metrics protocol events log raft replica schema metadata tier migration registry controller coordinator security broker_context broker_partitions
-    broker_clients broker_events broker_quorum broker_state broker_liveness broker_controller broker_coordinator broker_member
-    broker_entry broker_handlers broker_metrics broker_node
-    broker_audit broker_validation broker_shares broker_views broker_tiering broker_links disk net net_client http
-    object_store admin console app cli)
+list(TRANSFORM JACKDAW_FOLDERS_OF_broker PREPEND broker_ OUTPUT_VARIABLE broker_folders)
+foreach(library ${JACKDAW_MODULES} ${broker_folders} net_client)
   get_target_property(kind jackdaw_${library} TYPE)
   if(kind STREQUAL "STATIC_LIBRARY")
     add_executable(tidy_link_${library} ${CMAKE_CURRENT_BINARY_DIR}/link.cpp)

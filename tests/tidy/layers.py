@@ -7,7 +7,7 @@ from tree import module_of
 
 INCLUDE = re.compile(r'^[ \t]*#[ \t]*include[ \t]*([<"])([^">]+)[">]', re.M)
 TEST_OF = re.compile(r'tests/(?:unit|property)/(\w+)/')
-TABLE = pathlib.Path(__file__).with_name('layers.txt')
+TABLE = pathlib.Path(__file__).resolve().parents[2] / 'src/layers.txt'
 
 
 class Table:
@@ -58,7 +58,7 @@ def check(tree, table=None):
 def check_file(tree, path, table):
     module, allowed = allowed_for(path, table)
     if module and module not in table.modules:
-        yield path, 1, f"module '{module}' is not in tests/tidy/layers.txt"
+        yield path, 1, f"module '{module}' is not in src/layers.txt"
         return
     text = tree.text(path)
     for match in INCLUDE.finditer(text):
@@ -105,7 +105,7 @@ def check_links(tree, table):
         kind, module, second, rest = match.groups()
         name, line = (f'{module}/{second}' if kind == 'folder' else module), text.count('\n', 0, match.start()) + 1
         if name not in (table.folders if kind == 'folder' else table.modules):
-            yield path, line, f"{kind} '{name}' is not in tests/tidy/layers.txt"
+            yield path, line, f"{kind} '{name}' is not in src/layers.txt"
             continue
         for linked in re.findall(r'\bjackdaw_(\w+)', rest):
             inside = linked.replace('_', '/', 1)
@@ -131,7 +131,7 @@ def check_folders(tree, table=None):
         if folder is None and path.endswith('/main.cpp'):
             continue
         if folder not in table.folders:
-            yield path, 1, f"folder '{folder or os.path.dirname(path)}' is not in tests/tidy/layers.txt"
+            yield path, 1, f"folder '{folder or os.path.dirname(path)}' is not in src/layers.txt"
             continue
         for line, name, target in folder_includes(tree, path):
             if target in table.folders[folder] or target in table.files.get(path, ()):
@@ -142,7 +142,7 @@ def check_folders(tree, table=None):
                 yield path, line, f"may not include {name}: '{folder}' knows only {' '.join(sorted(table.folders[folder]))}"
     for number, folder, name in table.today:
         if (folder, name) not in needed:
-            yield 'tests/tidy/layers.txt', number, f"today '{folder}' doesn't include {name} any more: take it out"
+            yield 'src/layers.txt', number, f"today '{folder}' doesn't include {name} any more: take it out"
 
 
 def folder_includes(tree, path):
