@@ -1,5 +1,5 @@
 # Prometheus configuration for a Jackdaw cluster. List your nodes below and keep alerts.yml in the same directory.
-# The default targets are the nodes of docker/compose.yaml. For ./dev cluster, use localhost:9644 to 9646.
+# The default targets are the nodes of docker/compose.yaml. For jackdaw dev, use localhost:9644 to 9646.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""`jackdaw dev` with real nodes: directly, under the tarball's launcher, in the image's entry point, and as `./dev cluster`."""
+"""`jackdaw dev` with real nodes: directly, under the tarball's launcher, and in the image's entry point."""
 import json
 import os
 import pathlib
@@ -352,27 +352,12 @@ class DevCluster(Case):
             return
         servers = 'localhost:9092,localhost:9094,localhost:9096'
         self.write_earlier_data(servers)
-        shutil.copy(ROOT / 'dev', self.folder)
-        shutil.copytree(ROOT / 'tools', self.folder / 'tools')
-        self.env['JACKDAW_BIN'] = str(JACKDAW.parent)
-        self.addCleanup(self.cluster, 'down')
-        self.assertEqual(self.cluster('up'), f'Bootstrap servers: {servers}\nConsole: http://localhost:9680/\n')
+        (self.folder / 'data/cluster/dev-cluster.properties').write_text(
+            'cluster.id=Q3p6nS8hT1eKLdP4xW7zgA\nnode.1=9092,9093,8081,9644,9680\nnode.2=9094,9095,8082,9645,9681\n'
+            'node.3=9096,9097,8083,9646,9682\n')
+        self.dev('--detach', '--dir', 'data/cluster')
+        self.addCleanup(self.dev, 'stop', '--dir', 'data/cluster')
         self.assert_records(servers, RECORDS)
-        self.cluster('kill', 2)
-        self.cluster('pause', 3)
-        self.assertRegex(self.cluster('status'), r'^node 1 on localhost:9092: process \d+\nnode 2 on localhost:9094: not running\n'
-                                                 r'node 3 on localhost:9096: process \d+, paused\n$')
-        self.cluster('kill', 2, status=1)
-        self.cluster('restart', 3)
-        self.cluster('up')
-        self.assertEqual(self.cluster('status').count('process'), 3)
-        self.assert_records(servers, RECORDS)
-        self.cluster('down')
-        self.assertEqual(self.cluster('status').count('not running'), 3)
-        self.assertIn('cluster Q3p6nS8hT1eKLdP4xW7zgA', (self.folder / 'data/cluster/node-2.log').read_text())
-
-    def cluster(self, *arguments, status=0):
-        return self.call(self.folder / 'dev', 'cluster', *arguments, status=status).stdout
 
     def write_earlier_data(self, servers):
         nodes = [Broker(port=9090 + 2 * n, properties=f'''
