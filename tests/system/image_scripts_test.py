@@ -174,20 +174,22 @@ class ImageScripts(unittest.TestCase):
         node.said(STARTED, 'Broker 7 ')
         self.assertIn('west', self.jackdaw('cluster', 'brokers'))
 
-    def test_changed_settings_are_confirmed_only_at_the_first_start_after_an_upgrade(self) -> None:
-        def start_twice(**first: str) -> None:
-            for variables in first, {}:
-                node = self.container(**variables)
-                node.said(STARTED)
-                self.stop(node)
+    def test_settings_need_a_review_only_at_the_first_start_of_older_data(self) -> None:
+        def start() -> None:
+            node = self.container()
+            node.said(STARTED)
+            self.stop(node)
 
         self.variables['KAFKA_SUPER_USERS'] = r'User:CORP\\tom'
-        start_twice()
-        (self.root / 'data/.image-rules-0.2').unlink()
+        start()
+        start()
+        marker = self.root / 'data/.image-rules-0.2'
+        marker.unlink()
         node = self.container()
         self.assertEqual(node.process.wait(30), 1)
-        self.assertIn('super.users', node.output())
-        start_twice(KAFKA_JACKDAW_CONFIG_ACCEPT_CHANGES='true')
+        self.assertIn(f'create the empty file {marker}', node.output())
+        marker.touch()
+        start()
 
     def test_cub_counts_brokers(self) -> None:
         self.container().said(STARTED)

@@ -42,8 +42,13 @@ void warn_of_unread_files(given_settings& given, read_file_function read_file);
 // After read_listeners: reports the variables that Bitnami's file replaces.
 void check_ignored_variables(settings& to, const broker_config& config, const given_settings& given);
 
-// Fails the first startup after an upgrade from 0.1.0 if a security or retention setting loses its value.
-void check_upgraded_settings(settings& to, const config_input& input, const broker_config& config);
+// Rejects a new log directory if an overridden setting, an unresolved reference or a default location has the data.
+// Also applies outside a container.
+void check_unused_directories(settings& to, const config_input& input, const given_settings& given,
+                              const broker_config& config);
+// Fails the first startup of existing data in the image if precedence or escapes may have changed a setting.
+void check_first_image_start(settings& to, const config_input& input, const given_settings& given,
+                             const broker_config& config);
 
 // Before read_listeners: what the images' own server.properties say of listeners.
 void default_image_listeners(settings& to, const variable_list& environment, read_file_function read_file);
@@ -52,6 +57,7 @@ void add_image_security(settings& to, const broker_config& config, const variabl
                         read_file_function read_file);
 // Where no setting names a data directory: the one that has data, or that is in a volume of the user's.
 void default_image_directory(settings& to, const variable_list& environment, read_file_function read_file);
+std::vector<std::string_view> default_directories_with_data(read_file_function read_file);
 // The image starts in /, which is not writable. Relative log directories are resolved against /var/lib/kafka instead,
 // which was the working directory in version 0.1.0.
 void resolve_relative_directories(settings& to, read_file_function read_file);

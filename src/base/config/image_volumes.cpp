@@ -123,6 +123,10 @@ std::vector<std::string_view> places_with_data(const std::vector<mount_point>& m
 
 }  // namespace
 
+std::vector<std::string_view> default_directories_with_data(read_file_function read_file) {
+  return places_with_data(mount_points(read_file), read_file);
+}
+
 void default_image_directory(settings& to, const variable_list& environment, read_file_function read_file) {
   if (read_file == nullptr || to.has("log.dirs") || to.has("log.dir")) return;
   const auto mounts = mount_points(read_file);

@@ -235,7 +235,7 @@ result<loaded_config> load_broker_config(const config_input& input) {
   auto given = read_sources(input);
   if (!given) return given.error();
   settings s;
-  s.warnings() = std::move(given->warnings);
+  s.warnings() = given->warnings;
   auto plugin = take_plugin_settings(given->settings);
   for (const config_setting& setting : given->settings) s.add(setting, setting.origin == override_origin);
   s.settle_unknown();
@@ -263,8 +263,8 @@ result<loaded_config> load_broker_config(const config_input& input) {
   reject_misspelled_keys(s, given->settings, out.config);
   warn_of_unread_keys(s, out.config);
   check_zookeeper_settings(s, given->settings, out.config, input.read_file);
-  if (given->problems.empty()) check_legacy_directories(s, input, out.config);
-  if (given->is_in_container && given->problems.empty()) check_upgraded_settings(s, input, out.config);
+  if (given->problems.empty()) check_unused_directories(s, input, *given, out.config);
+  if (given->is_in_container && given->problems.empty()) check_first_image_start(s, input, *given, out.config);
   if (given->is_in_container) check_data_outside_volumes(s, out.config, input.read_file);
 
   std::vector<std::string> problems = s.problems();

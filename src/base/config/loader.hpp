@@ -55,13 +55,6 @@ class settings {
   std::vector<std::string> unknown_;  // a sentence for each key that settle_unknown() decides on
 };
 
-// The settings that result from adding `given` in order.
-inline settings settings_of(const std::vector<config_setting>& given) {
-  settings all;
-  for (const auto& each : given) all.add(each, false);
-  return all;
-}
-
 // False for a file that exists but cannot be read.
 inline bool is_missing(const std::string& path, read_file_function read_file) {
   const auto text = read_file(path);
@@ -76,8 +69,6 @@ std::set<std::string, std::less<>> listener_names(const settings& from, const br
 void reject_misspelled_keys(settings& from, const std::vector<config_setting>& given, const broker_config& config);
 // After read_listeners: keys that are written for a listener, and not read there.
 void warn_of_unread_keys(settings& from, const broker_config& config);
-// Reports data in a directory that version 0.1.0 derived from the same input and that `config` no longer includes.
-void check_legacy_directories(settings& from, const config_input& input, const broker_config& config);
 // Rejects a new node that is configured as one of several brokers of a ZooKeeper cluster.
 void check_zookeeper_settings(settings& from, const std::vector<config_setting>& given, const broker_config& config,
                               read_file_function read_file);

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include <boost/algorithm/string/erase.hpp>
 #include "foreign.hpp"
 #include "image.hpp"
 #include "jackdaw/base/config_providers.hpp"
@@ -110,15 +109,6 @@ result<void> add_host_sources(const config_input& input, given_settings& to) {
   return {};
 }
 
-// Version 0.1.0 removed every KAFKA_ from a name, not only the prefix. Listener settings that it lost this way had no
-// effect.
-void add_legacy_variables(const variable_list& environment, given_settings& to) {
-  for (auto& variable : settings_from_environment(environment)) {
-    if (!variable.key.starts_with("listener.")) boost::erase_all(variable.key, "kafka.");
-    to.settings.push_back(std::move(variable));
-  }
-}
-
 void add_overrides(const config_input& input, given_settings& to) {
   for (const std::string& text : input.overrides) {
     const auto equals = text.find('=');
@@ -174,26 +164,6 @@ void resolve_references(const config_input& input, given_settings& given) {
 }
 
 }  // namespace
-
-std::vector<config_setting> literal_settings(const config_input& input) {
-  given_settings given;
-  if (!input.file_name.empty() && !add_file(input.file_text, input.file_name, given)) return {};
-  add_legacy_variables(input.environment, given);
-  add_overrides(input, given);
-  return std::move(given.settings);
-}
-
-std::vector<config_setting> previous_image_settings(const config_input& input) {
-  const std::vector<std::string> files{apache_config_file, "/bitnami/kafka/config/server.properties",
-                                       "/opt/bitnami/kafka/config/server.properties"};
-  given_settings given;
-  const auto environment = with_file_variables(input.environment, input.read_file);
-  if (!environment || !add_first_file(input, files, given)) return {};
-  add_legacy_variables(*environment, given);
-  add_overrides(input, given);
-  resolve_references(input, given);
-  return std::move(given.settings);
-}
 
 result<given_settings> read_sources(const config_input& input) {
   given_settings given;

@@ -27,9 +27,5 @@ struct given_settings {
 
 // An error: the file can't be read, or isn't one of properties.
 result<given_settings> read_sources(const config_input& input);
-// The settings that the last 0.1.0 image derived from the same input.
-std::vector<config_setting> previous_image_settings(const config_input& input);
-// The explicitly named file, the environment and the overrides as written: no references or _FILE variables resolved.
-std::vector<config_setting> literal_settings(const config_input& input);
 
 }  // namespace jackdaw::config_loader

@@ -108,7 +108,7 @@ TEST_F(config_image, does_not_start_empty_after_a_precedence_change) {
   for (const auto& variables : cases) {
     in.environment = variables;
     set({{"JACKDAW_CONTAINER", "1"}});
-    EXPECT_THAT(problems(in), HasSubstr("Data found in a previous log directory")) << variables.back().first;
+    EXPECT_THAT(problems(in), HasSubstr("Data found in an unused log directory")) << variables.back().first;
   }
 }
 
@@ -190,12 +190,13 @@ TEST_F(config_image, upgrade_does_not_silently_change_security_or_retention) {
        {"KAFKA_CFG_LOG_CLEANUP_POLICY", "delete"}});
   EXPECT_EQ(problems(in), "") << "a new node";
   files["./data/data-directories"] = "x";
-  EXPECT_THAT(problems(in), AllOf(HasSubstr("log.retention.hours"), HasSubstr("allow.everyone"),
-                                  HasSubstr("ssl.client.auth"), Not(HasSubstr("cleanup.policy"))));
+  EXPECT_THAT(problems(in), HasSubstr("settings need a review"));
   files.erase(bitnami_properties);
   EXPECT_EQ(problems(in), "");
   set({{"KAFKA_SUPER_USERS", R"(User:CORP\tom)"}});
-  EXPECT_THAT(problems(in), HasSubstr("super.users"));
+  EXPECT_THAT(problems(in), HasSubstr("create the empty file ./data/.image-rules-0.2"));
+  files["./data/.image-rules-0.2"] = "";
+  EXPECT_EQ(problems(in), "");
 }
 
 TEST_F(config_image, variables_replace_the_quick_start_quorum_and_address) {

@@ -86,10 +86,7 @@ TEST(config_sources, a_mounted_file_does_not_lead_away_from_the_data_of_an_earli
     if (path == "/mnt/shared/config/server.properties") return std::string("log.dirs=/tmp/logs\n");
     return some_files(path);
   };
-  EXPECT_THAT(problems(in), HasSubstr("previous=./data configured=/tmp/logs"));
-  in.file_name = "named.properties";
-  in.file_text = "log.dirs=/tmp/logs";
-  EXPECT_EQ(problems(in), "") << "a file that is named was always read";
+  EXPECT_THAT(problems(in), HasSubstr("unused=./data configured=/tmp/logs"));
 }
 
 constexpr const char* two_listeners = "listeners=A://:1,B://:2\nlistener.security.protocol.map=A:SSL,B:SASL_SSL\n";
