@@ -286,7 +286,7 @@ result<std::unique_ptr<broker_process>> broker_process::start(broker_config conf
   const auto chosen = choose_shard_count(config, threads_beside_shards(config));
   if (!chosen) return chosen.error();
   const std::size_t shards = *chosen;
-  fit_memory_budgets(config, shards, memory_limit_bytes());
+  fit_memory_budgets(config, memory_limit_bytes());
   tell_of_socket_buffers(config);
   tune_allocator(std::min<std::size_t>(shards, 2 * usable_cores()) + 1, 2 * task_memory_bytes(memory_limit_bytes()));
   const char* const java_options = std::getenv("KAFKA_OPTS");

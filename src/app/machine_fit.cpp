@@ -86,13 +86,8 @@ result<std::size_t> choose_shard_count(const broker_config& config, std::size_t 
   return shards;
 }
 
-void fit_memory_budgets(broker_config& config, std::size_t shards, std::optional<std::uint64_t> limit_bytes) {
+void fit_memory_budgets(broker_config& config, std::optional<std::uint64_t> limit_bytes) {
   constexpr std::int64_t mib = 1024 * 1024;
-  const bool is_set_per_shard = config.settings.contains("jackdaw.memory.shard.bytes");
-  if (is_set_per_shard && !config.settings.contains("jackdaw.memory.requests.bytes")) {
-    const auto count = static_cast<std::int64_t>(shards);
-    config.memory_requests_bytes = std::min(config.memory_shard_bytes, INT64_MAX / count) * count;
-  }
   if (!limit_bytes) return;
   const auto all = static_cast<std::int64_t>(*limit_bytes);
   std::vector<std::string> lowered;
@@ -104,7 +99,7 @@ void fit_memory_budgets(broker_config& config, std::size_t shards, std::optional
   };
   // The budget of groups stays: their stored state may be above a lower one, and no consumer could join a group.
   const auto of_requests = std::max(all / 4, 16 * mib);
-  if (!is_set_per_shard) fit("jackdaw.memory.requests.bytes", config.memory_requests_bytes, of_requests);
+  fit("jackdaw.memory.requests.bytes", config.memory_requests_bytes, of_requests);
   // One client that doesn't read must leave room for the others.
   if (!lowered.empty()) fit("jackdaw.memory.connection.bytes", config.memory_connection_bytes, of_requests / 4);
   fit("jackdaw.memory.fetch.sessions.bytes", config.memory_fetch_sessions_bytes, std::max(all / 8, 16 * mib));

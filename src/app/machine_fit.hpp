@@ -18,7 +18,7 @@ result<std::size_t> choose_shard_count(const broker_config& config, std::size_t 
 std::size_t default_shard_count(std::size_t cores, std::optional<std::uint64_t> limit_bytes);
 
 // Lowers the memory budgets that aren't set, if they are too large for the memory that the process may use.
-void fit_memory_budgets(broker_config& config, std::size_t shards, std::optional<std::uint64_t> limit_bytes);
+void fit_memory_budgets(broker_config& config, std::optional<std::uint64_t> limit_bytes);
 // The value of server_info::task_memory_bytes.
 std::size_t task_memory_bytes(std::optional<std::uint64_t> limit_bytes);
 

@@ -30,15 +30,14 @@ class NodeLimits(unittest.TestCase):
             self.assertLess(time.monotonic(), deadline, what)
             time.sleep(0.05)
 
-    def test_only_an_explicit_shard_limit_depends_on_the_shard_count(self):
+    def test_the_request_memory_limit_does_not_depend_on_the_shard_count(self):
         def limit(shards, *settings):
             port = free_port()
             with Broker([f'jackdaw.shards={shards}', f'jackdaw.http.listeners=http://localhost:{port}', *settings]) as broker:
                 broker.said('Kafka Server started')   # the Kafka listener opens just before /metrics is available
                 return float(re.search(r'jackdaw_memory_limit_bytes{kind="connections"} (\S+)', get(port, '/metrics')[2])[1])
         self.assertEqual(limit(1), limit(8))
-        self.assertEqual(limit(8, f'jackdaw.memory.shard.bytes={MIB}'), 8 * MIB)
-        self.assertEqual(limit(8, f'jackdaw.memory.shard.bytes={MIB}', f'jackdaw.memory.requests.bytes={3 * MIB}'), 3 * MIB)
+        self.assertEqual(limit(8, f'jackdaw.memory.requests.bytes={3 * MIB}'), 3 * MIB)
 
     def test_waiting_producers_do_not_block_the_follower(self):
         nodes = self.enterContext(Jackdaws(['jackdaw.shards=8', f'jackdaw.memory.requests.bytes={4 * MIB}']))

@@ -164,7 +164,6 @@ struct broker_config {
   std::int32_t shards = 0;        // 0: one per core
   std::int32_t disk_threads = 0;  // 0: chosen by the number of cores
   std::int64_t memory_requests_bytes = 1073741824;
-  std::int64_t memory_shard_bytes = 268435456;      // applies only if it is set
   std::int64_t memory_connection_bytes = 33554432;  // the same for one connection
   std::int64_t memory_fetch_sessions_bytes = 134217728;
   std::int64_t memory_replica_fetch_bytes = 268435456;

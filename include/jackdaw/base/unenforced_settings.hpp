@@ -16,7 +16,7 @@ struct setting_loss {
 // Empty if Jackdaw implements this value, or the key selects no such feature. `key` can have a listener prefix.
 std::optional<setting_loss> loss_if_ignored(std::string_view key, std::string_view value);
 
-// Why this dynamic broker config would not restrict access as intended. Empty if it applies or restricts nothing.
+// Why this dynamic broker config would not restrict access as intended, or that it was removed. Otherwise empty.
 std::optional<std::string> why_unenforced_if_dynamic(std::string_view key, std::string_view value);
 
 inline constexpr std::string_view strimzi_validator_class =

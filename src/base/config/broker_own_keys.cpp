@@ -31,9 +31,6 @@ constexpr key_row broker_own_table[] = {
      "the container image defaults to 5L6g3nShT-eMCtK--X86sw, as Apache Kafka's image does",
      "Cluster ID for a new multi-node cluster when `jackdaw.cluster.id` is not set. Formatted log directories keep "
      "their ID."},
-    {"jackdaw.config.accept.changes", boolean, "false", any, read_only, low, honoured, "",
-     "Whether a container with data from version 0.1.0 starts even though the upgrade changes its security or "
-     "retention settings. Required only for the first startup."},
     {"jackdaw.config.strict", boolean, "false", any, read_only, low, honoured, "",
      "Whether an unknown key in the configuration file or the environment fails startup instead of logging a warning."},
     {"jackdaw.connection.requests.max", &broker_config::connection_requests_max, "1024", at_least(1), read_only, low,
@@ -151,10 +148,6 @@ constexpr key_row broker_own_table[] = {
      medium, honoured, "",
      "Memory limit for the requests and responses of all client connections on a node. At the limit, the broker stops "
      "reading from clients, but not from other nodes."},
-    {"jackdaw.memory.shard.bytes", &broker_config::memory_shard_bytes, "268435456", at_least(1048576), read_only,
-     medium, honoured, "",
-     "If this is set and `jackdaw.memory.requests.bytes` is not, that limit is this value times the number of shards. "
-     "The default has no effect."},
     {"jackdaw.metrics.excludes", &broker_config::metrics_excludes, "", items, read_only, low, honoured, "",
      "Name prefixes, such as `kafka_log_log_`, of metric families that `/metrics` omits unless they are requested by "
      "name."},

@@ -3,6 +3,7 @@
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/config_lookup.hpp"
 #include "loader.hpp"
+#include "removed_keys.hpp"
 #include "text.hpp"
 
 namespace jackdaw::config_loader {
@@ -71,6 +72,7 @@ void settings::add_known(const config_key& key, const config_setting& setting) {
 }
 
 void settings::add_unknown(const config_setting& setting, bool unknown_is_error) {
+  if (const auto removed = removed_key_error(setting.key)) return problem(setting.origin + ": " + *removed);
   if (const auto why = config_foreign::reason(setting.key)) {
     warn(setting.origin + ": " + setting.key + " has no effect: " + *why);
     return;

@@ -5,6 +5,7 @@
 
 #include "jackdaw/base/config.hpp"
 #include "jackdaw/base/text.hpp"
+#include "removed_keys.hpp"
 
 namespace jackdaw {
 namespace {
@@ -77,6 +78,7 @@ std::optional<setting_loss> loss_if_ignored(std::string_view key, std::string_vi
 }
 
 std::optional<std::string> why_unenforced_if_dynamic(std::string_view key, std::string_view value) {
+  if (auto removed = removed_key_error(key)) return removed;
   const std::string name(key);
   if (const auto loss = loss_if_ignored(key, value); loss && loss->restricts_access)
     return name + " selects a plugin or feature that Jackdaw does not have: " + std::string(loss->consequence);

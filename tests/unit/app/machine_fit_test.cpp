@@ -10,7 +10,7 @@ std::int64_t key_map_bytes(std::vector<std::string> overrides, std::optional<std
   config_input input;
   input.overrides = std::move(overrides);
   auto config = load_broker_config(input).value().config;
-  fit_memory_budgets(config, 1, limit_bytes);
+  fit_memory_budgets(config, limit_bytes);
   const auto effective = effective_dynamic_config({.dynamic_default = &dynamic, .static_broker = &config.settings});
   EXPECT_TRUE(!dynamic.empty() || effective == config.dynamic);
   return effective.cleaner.dedupe_buffer_bytes;

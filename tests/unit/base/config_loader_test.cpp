@@ -76,7 +76,6 @@ TEST(config_loader, defaults_of_table_and_struct_agree) {
   EXPECT_EQ(c.shards, d.shards);
   EXPECT_EQ(c.disk_threads, d.disk_threads);
   EXPECT_EQ(c.memory_requests_bytes, d.memory_requests_bytes);
-  EXPECT_EQ(c.memory_shard_bytes, d.memory_shard_bytes);
   EXPECT_EQ(c.memory_connection_bytes, d.memory_connection_bytes);
   EXPECT_EQ(c.connection_requests_max, d.connection_requests_max);
   EXPECT_EQ(c.log_level, d.log_level);
