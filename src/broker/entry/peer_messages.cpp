@@ -26,7 +26,7 @@ void deliver_peer_message(shard_state& control_shard, const protocol::peer_messa
   auto* member = control_shard.metadata.get();
   if (member == nullptr) return;
   if (!m.id_taken_by.empty()) return member->id_is_taken(std::string(m.id_taken_by));
-  // An older program sends no time. A node that is elected by this message knows the time then.
+  // Not every message has the time. A node that is elected by this message knows the time then.
   if (m.wall_clock_ms != 0) member->heard_clock(m.from_id, timestamp_ms{m.wall_clock_ms});
   member->on_peer_message(address_in(m), origin, m.payload);
   auto& liveness = member->liveness();
@@ -88,7 +88,7 @@ void take_peer_message(shard_state& shard, const connection& c, std::shared_ptr<
   auto accepted = reply::nothing();
   accepted.is_from_node = true;
   sink(std::move(accepted));
-  peer_origin origin{!c.from->proof.empty() && !m->is_stranger, m->accepts_replies};
+  peer_origin origin{!c.from->proof.empty() && !m->is_stranger, m->accepts_replies, m->protocol_number};
   if (m->accepts_replies && c.is_for_controller)
     origin.connection = inbound_connection{shard.id(), c.info.id, origin.is_authenticated};
   // The message points into the frame.
@@ -107,8 +107,10 @@ void take_controller_message(shard_state& control_shard, const peer_address& lin
     if (link.is_proven || link.id == control_shard.controller.id) respond_to_controller(control_shard, *m);
     return;
   }
-  if (m->leader_id == broker_id{})
-    return deliver_peer_message(control_shard, *m, {link.is_proven && !m->is_stranger, m->accepts_replies});
+  if (m->leader_id == broker_id{}) {
+    return deliver_peer_message(control_shard, *m,
+                                {link.is_proven && !m->is_stranger, m->accepts_replies, m->protocol_number});
+  }
   // This node presents its credentials at the new address.
   if (link.is_proven)
     control_shard.metadata->peers().request_log({m->leader_id, std::string(m->leader_host), m->leader_port});

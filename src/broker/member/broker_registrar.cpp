@@ -4,7 +4,6 @@
 #include "jackdaw/controller/features.hpp"
 #include "jackdaw/controller/silent_brokers.hpp"
 #include "jackdaw/controller/walks.hpp"
-#include "jackdaw/metadata/compact_records.hpp"
 #include "jackdaw/raft/partial_copies.hpp"
 #include "jackdaw/security/session.hpp"
 #include "peer_liveness.hpp"
@@ -32,11 +31,10 @@ broker_answer to_answer(const controller::verdict& verdict, const result<void>& 
   return a;
 }
 
-// Release 0.3.0 is the first that supports this level.
 bool has_supported_release(const controller::registration& registration) {
   metadata::broker_registered broker;
   broker.features = registration.features;
-  return controller::supports(broker, metadata::format_feature, metadata::compact_offsets_level);
+  return !is_outdated_registration(broker);
 }
 
 broker_answer unsupported_release_response() {
@@ -80,7 +78,7 @@ void broker_registrar::on(const registration_request& request, answer_function d
               "Cluster ID mismatch: the broker has " + request.cluster_id + ", expected " + image.cluster_id());
           return records;
         }
-        // The broker asked again before it saw that it is registered, or to say what an older controller left out.
+        // The broker asked again before it saw that it is registered, or to update its registration.
         const auto* known = image.find_broker(request.registration.id);
         if (known != nullptr && known->incarnation == request.registration.incarnation) {
           decided->epoch = known->epoch;
@@ -152,7 +150,7 @@ void broker_registrar::on(const heartbeat_request& request, answer_function done
 
 // The broker may end when it leads no partition that another broker could take over.
 void broker_registrar::shut_down(const heartbeat_request& request, answer_function done) {
-  // Its announcement uses another connection, and brokers of release 0.1.0 send none.
+  // Its announcement uses another connection, and can arrive later.
   if (const auto* b = state_.committed()->find_broker(request.id); b != nullptr && b->epoch == request.epoch)
     liveness_.peer_stopping(b->id, b->incarnation);
   auto decided = std::make_shared<std::pair<controller::verdict, bool>>();

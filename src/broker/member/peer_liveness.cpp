@@ -9,7 +9,7 @@ namespace jackdaw::broker {
 void peer_liveness::on_message(const peer_address& from, const peer_origin& origin, bytes_view message) {
   silence_.heard(from.id);
   const auto route = quorum_.routes().route_to(from.id);
-  quorum_.on_message(from, origin, message);
+  quorum_.on_message(from, origin, message, *state_.committed());
   if (quorum_.routes().route_to(from.id) == route) return;
   peer_connected(from.id);
   broker_calls_.fail_calls_to(from.id);

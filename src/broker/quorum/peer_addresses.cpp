@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "jackdaw/security/node_login.hpp"
+#include "release_check.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -52,6 +53,7 @@ protocol::peer_message message_from(const std::string& cluster_id, const peer_ad
   m.reply_password = from.password;
   m.incarnation = from.incarnation;
   m.accepts_replies = true;
+  m.protocol_number = own_protocol_number;
   return m;
 }
 
@@ -81,14 +83,9 @@ std::optional<peer_address> peer_addresses::find(broker_id id, const raft::voter
     by_log.password = at.password;
     return by_log;
   }
+  if (said != learned_.end()) return said->second.at;
   const auto* broker = shard_.image->find_broker(id);
-  auto registered = broker == nullptr ? std::nullopt : address_by(*broker);
-  if (said == learned_.end()) return registered;
-  // An older program says neither the protocol nor a password. By its registration the address is proven.
-  const auto& at = said->second.at;
-  const bool is_older = at.security_protocol == unknown_protocol;
-  const bool is_same = registered && registered->host == at.host && registered->port == at.port;
-  return is_older && is_same ? registered : at;
+  return broker == nullptr ? std::nullopt : address_by(*broker);
 }
 
 void peer_addresses::learn(const peer_address& from, bool is_authenticated) {

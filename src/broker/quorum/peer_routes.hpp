@@ -3,6 +3,7 @@
 // example because DNS still returns a peer's previous address.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <optional>
 #include <vector>
@@ -22,7 +23,8 @@ struct inbound_connection {
 // How a quorum message arrived.
 struct peer_origin {
   bool is_authenticated = false;
-  bool accepts_replies = false;                    // false for release 0.1.0, and for forwarded messages
+  bool accepts_replies = false;                    // false for forwarded messages
+  std::int16_t protocol_number = 0;                // release_check.hpp
   std::optional<inbound_connection> connection{};  // set if messages can be sent back on it
 };
 

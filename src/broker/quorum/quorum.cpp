@@ -30,7 +30,7 @@ std::int32_t metadata_segment_bytes(const broker_config& config) {
   return static_cast<std::int32_t>(std::min<std::int64_t>(interval, config.metadata_log_segment_bytes));
 }
 
-// A leader of an older release sends no time, so its predecessor's clock must be dropped.
+// Only appends carry the leader's time, so its predecessor's clock must be dropped.
 void follow_leadership(leader_clock& clock, const raft::leadership& now) {
   if (now.leader == broker_id{} || now.term == clock.term()) return;
   clock = {};
@@ -152,9 +152,16 @@ result<raft::log_position> quorum::propose(raft::payload_ptr payload) {
   return raft_->propose({std::move(payload)}, shard_.now.steady);
 }
 
-void quorum::on_message(const peer_address& from, const peer_origin& origin, bytes_view message) {
+void quorum::on_message(const peer_address& from, const peer_origin& origin, bytes_view message,
+                        const metadata::image& committed) {
   if (!raft_) return;
-  if (message.empty()) return static_cast<void>(judge_sender(from, origin, {}));
+  const auto* registration = committed.find_broker(from.id);
+  const release_check::sender process{from.id, from.incarnation, origin.protocol_number, registration};
+  if (message.empty()) {
+    // Brokers exchange only keepalives, so an old one is logged here. Its address is still needed.
+    static_cast<void>(accepts_release(from, process, nullptr));
+    return static_cast<void>(judge_sender(from, origin, {}));
+  }
   activity_.received(message.size());
   auto m = raft::decode_message(message);
   if (!m) {
@@ -164,7 +171,7 @@ void quorum::on_message(const peer_address& from, const peer_origin& origin, byt
     if (unreadable_messages_.should_say(what)) shard_.log(log_level::warning, what);
     return;
   }
-  if (!accepts_release(from, *m)) return;
+  if (!accepts_release(from, process, &*m)) return;
   const auto sender = judge_sender(from, origin, raft::disk_of(*m));
   const bool asks_for_log = std::holds_alternative<raft::observe_request>(m->body);
   const bool is_doubtful = sender == node_claims::verdict::is_double || sender == node_claims::verdict::left_to_leader;

@@ -79,7 +79,8 @@ class quorum {
   result<raft::log_position> change_voters(const voter_change& change);
 
   // From the outside: a message of raft (empty: a greeting), and what the transport knows of a peer.
-  void on_message(const peer_address& from, const peer_origin& origin, bytes_view message);
+  void on_message(const peer_address& from, const peer_origin& origin, bytes_view message,
+                  const metadata::image& committed);
   // Sends a request for the metadata log to an address at which the leader may be. The ID may be -1.
   void request_log(const peer_address& at);
   void peer_changed(broker_id id, bool is_up) {
@@ -153,7 +154,7 @@ class quorum {
   void pass_on(const peer_address& from, const peer_origin& origin, raft::message m);
   void look_for_voters();
   node_claims::verdict judge_sender(const peer_address& from, const peer_origin& origin, const uuid& disk);
-  bool accepts_release(const peer_address& from, const raft::message& m);
+  bool accepts_release(const peer_address& from, const release_check::sender& sender, const raft::message* m);
   void tell_double(const peer_address& from, const peer_origin& origin);
   void tell_of_stranger(broker_id leader);
   void ask_everybody(raft::message m);

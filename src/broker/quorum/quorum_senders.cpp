@@ -22,19 +22,19 @@ node_claims::verdict quorum::judge_sender(const peer_address& from, const peer_o
   return judged;
 }
 
-bool quorum::accepts_release(const peer_address& from, const raft::message& m) {
-  const bool was_rejected = releases_.is_rejected(m.from, from.incarnation);
-  const auto verdict = releases_.check(from.incarnation, m, raft_->term());
+bool quorum::accepts_release(const peer_address& from, const release_check::sender& sender, const raft::message* m) {
+  const bool was_rejected = releases_.is_rejected(from.id, from.incarnation);
+  const auto verdict = releases_.check(sender, m, raft_->term());
   if (verdict == release_check::verdict::accept) return true;
   if (!was_rejected) {
     shard_.log(log_level::error, fmt::format("Unsupported release: rejected node {} at {}:{}, because it runs {}",
-                                             m.from.value(), from.host, from.port, unsupported_release_reason));
+                                             from.id.value(), from.host, from.port, unsupported_release_reason));
   }
   if (verdict == release_check::verdict::unsupported_cluster && !std::exchange(has_failed_, true)) {
     shard_.env.fail(jackdaw::fail(
         errc::unsupported, fmt::format("Unsupported release: the active controller (node {}) runs {}. This node can be "
                                        "started with its previous release again",
-                                       m.from.value(), unsupported_release_reason)));
+                                       from.id.value(), unsupported_release_reason)));
   }
   return false;
 }

@@ -1,18 +1,26 @@
-// Rejects live nodes of releases before 0.3.0. Only their messages count, because the stored metadata still has their
-// registrations after all nodes were stopped and upgraded. Pure.
+// Rejects live nodes whose inter-node protocol is too old. A stored registration alone rejects nothing, because it can
+// outlive its process. Pure.
 #pragma once
 
 #include <cstdint>
 #include <map>
 #include <string_view>
 
+#include "jackdaw/metadata/records.hpp"
 #include "jackdaw/raft/messages.hpp"
 
 namespace jackdaw::broker {
 
+// Each release raises both by one (docs/development/formats/metadata.md). A missing number, as from 0.5.0, is 0.
+inline constexpr std::int16_t own_protocol_number = 1;
+inline constexpr std::int16_t oldest_protocol_number = 0;
+
 inline constexpr std::string_view unsupported_release_reason =
-    "a release before 0.3.0, and a rolling upgrade cannot skip 0.3.0. Upgrade every node to "
-    "0.3.0 first, or stop all nodes and then upgrade them";
+    "a release before 0.5.0. A rolling upgrade requires 0.5.0 on every node: upgrade one release at a time, or stop "
+    "all nodes and then upgrade them";
+
+// Whether the registration is from release 0.3.0 or earlier.
+bool is_outdated_registration(const metadata::broker_registered& broker);
 
 class release_check {
  public:
@@ -23,9 +31,15 @@ class release_check {
     unsupported_cluster,
   };
 
-  // `own_term` is this node's current term. Only appends and their responses show the release, so a process is accepted
-  // until it sends one.
-  verdict check(const uuid& incarnation, const raft::message& m, raft_term own_term);
+  struct sender {
+    broker_id id;
+    uuid incarnation;
+    std::int16_t protocol_number = 0;
+    const metadata::broker_registered* registration = nullptr;  // of its ID, possibly from another process
+  };
+
+  // `m` is null for a keepalive. `own_term` is this node's current term.
+  verdict check(const sender& from, const raft::message* m, raft_term own_term);
   bool is_rejected(broker_id id, const uuid& incarnation) const;
 
  private:

@@ -35,3 +35,4 @@ fields
   slow_follower: int32 as broker_id = -1 tag 30
   slow_follower_epoch: int64 as broker_epoch = -1 tag 31
   slow_follower_is_late: boolean tag 32
+  protocol_number: int16 tag 40

@@ -105,7 +105,9 @@ std::vector<std::byte> as_later_version(bytes_view frame) {
 // `frame` and the result have no size.
 std::shared_ptr<buffer> as_old_release(std::shared_ptr<buffer> frame) {
   auto outer = protocol::decode_message<protocol::peer_message>(frame->view(), 0);
-  if (!outer || outer->payload.empty()) return frame;
+  if (!outer) return frame;
+  outer->protocol_number = 0;
+  if (outer->payload.empty()) return test_cluster::copy_of(protocol::encode_message(*outer, 0));
   auto message = raft::decode_message(outer->payload);
   message->leader_time.reset();
   if (auto* response = std::get_if<raft::append_response>(&message->body)) response->copy = raft::copy_state::unknown;

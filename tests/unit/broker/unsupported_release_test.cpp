@@ -1,16 +1,21 @@
-// Nodes of releases before 0.3.0 are rejected, and cannot stop an upgraded cluster.
+// Nodes of releases before the previous one are rejected, and cannot stop an upgraded cluster.
 #include "forwarding_fixture.hpp"
 #include "jackdaw/controller/features.hpp"
-#include "jackdaw/metadata/compact_records.hpp"
 #include "quorum/release_check.hpp"
 
 namespace jackdaw::testing {
 namespace {
 
+std::vector<metadata::feature_support> features_of_0_3_0() {
+  auto features = controller::features_of_registration();
+  std::erase_if(features, [](const auto& f) { return f.name == controller::handover_feature; });
+  return features;
+}
+
 class unsupported_release : public forwarding {
  protected:
   static bool names_the_fix(const std::string& text) {
-    return text.find("Upgrade every node to 0.3.0 first") != std::string::npos;
+    return text.find("A rolling upgrade requires 0.5.0 on every node") != std::string::npos;
   }
   auto logged_rejections(broker_id id) { return std::ranges::count_if(cluster.said(id), names_the_fix); }
   bool is_fenced(broker_id id) {
@@ -78,10 +83,7 @@ TEST_F(unsupported_release, registration_is_rejected_with_the_fix) {
   request.cluster_id = state.server().cluster_id;
   request.registration.id = broker_id{4};
   request.registration.incarnation = uuid{77, 78};
-  request.registration.features = controller::features_of_registration();
-  for (auto& feature : request.registration.features) {
-    if (feature.name == metadata::format_feature) feature.max = 3;
-  }
+  request.registration.features = features_of_0_3_0();
   broker::broker_answer response;
   state.metadata->registrar().on_request(request, [&response](const broker::broker_answer& r) { response = r; });
   cluster.run_for(std::chrono::seconds(1));
@@ -90,12 +92,33 @@ TEST_F(unsupported_release, registration_is_rejected_with_the_fix) {
   EXPECT_EQ(state.metadata->committed()->find_broker(broker_id{4}), nullptr);
 }
 
+TEST(release_check, accepts_the_previous_release_without_a_protocol_number) {
+  using enum broker::release_check::verdict;
+  metadata::broker_registered stored{broker_id{1}, broker_epoch{1}, uuid{1, 1}, {}, {}};
+  stored.features = controller::features_of_registration();
+  raft::message append{stored.id, broker_id{2}, raft_term{5}, raft::append_request{}};
+  append.leader_time = time_point{};
+  broker::release_check releases;
+  EXPECT_EQ(releases.check({stored.id, stored.incarnation, 0, &stored}, &append, append.term), accept);
+  EXPECT_EQ(releases.check({stored.id, stored.incarnation}, &append, append.term), accept) << "a dedicated controller";
+}
+
+TEST(release_check, an_outdated_registration_rejects_only_its_own_process) {
+  using enum broker::release_check::verdict;
+  metadata::broker_registered stored{broker_id{1}, broker_epoch{1}, uuid{1, 1}, {}, {}};
+  stored.features = features_of_0_3_0();
+  broker::release_check releases;
+  EXPECT_EQ(releases.check({stored.id, stored.incarnation, 0, &stored}, nullptr, raft_term{5}), reject);
+  EXPECT_EQ(releases.check({stored.id, uuid{2, 2}, 0, &stored}, nullptr, raft_term{5}), accept);
+}
+
 TEST(release_check, old_leader_stops_a_starting_node_only_after_a_commit_in_its_term) {
   using enum broker::release_check::verdict;
   broker::release_check releases;
   const uuid old_process{1, 1};
   const auto check = [&](const uuid& process, raft::message_body body, raft_term own_term) {
-    return releases.check(process, {broker_id{1}, broker_id{2}, raft_term{5}, std::move(body)}, own_term);
+    const raft::message m{broker_id{1}, broker_id{2}, raft_term{5}, std::move(body)};
+    return releases.check({m.from, process}, &m, own_term);
   };
   const auto append = [](int commit, int last) {
     return raft::append_request{{}, raft_index{commit}, {}, {}, raft_index{last}};
