@@ -9,7 +9,6 @@
 #include "jackdaw/controller/cordon.hpp"
 #include "jackdaw/controller/features.hpp"
 #include "jackdaw/controller/replication_defaults.hpp"
-#include "jackdaw/metadata/older_programs.hpp"
 #include "partition_change.hpp"
 #include "partition_steps.hpp"
 #include "partition_visits.hpp"
@@ -30,13 +29,11 @@ bool holds_records(const metadata::image& image, broker_id id) {
   return holds;
 }
 
-// `names_directories`: the state says in which directories the broker's replicas are.
 bool has_unclean_end(const metadata::image& image, const metadata::broker_registered* before,
-                     const registration& request, bool names_directories) {
+                     const registration& request) {
   if (before == nullptr) return holds_records(image, request.id);
   if (before->incarnation == request.incarnation) return before->unclean_end;
-  const auto kept = names_directories ? std::max(request.kept_epoch, request.previous_epoch) : request.previous_epoch;
-  return before->unclean_end || kept != before->epoch;
+  return before->unclean_end || std::max(request.kept_epoch, request.previous_epoch) != before->epoch;
 }
 
 // Disks of the last registration that name an earlier one lack what the broker has written since.
@@ -123,10 +120,8 @@ decision<registered> register_broker(const metadata::image& image, const registr
   record.is_new = before != nullptr ? before->is_new : image.partition_count() > 0;
   record.directories = request.directories;
   update_registration(record, request);
-  const bool names_directories =
-      metadata::knows_directories(record) && metadata::all_know_directories(image, request.id);
-  record.unclean_end = has_unclean_end(image, before, request, names_directories);
-  if (names_directories) record.missing_directories = missing_directories(image, before, request);
+  record.unclean_end = has_unclean_end(image, before, request);
+  record.missing_directories = missing_directories(image, before, request);
   for (const auto& [feature, level] : image.features()) {
     if (supports(record, feature, level)) continue;
     out.reply.outcome = refuse(error_code::unsupported_version,

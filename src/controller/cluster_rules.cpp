@@ -5,16 +5,12 @@
 #include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/controller/features.hpp"
 #include "jackdaw/controller/replication_defaults.hpp"
-#include "jackdaw/metadata/older_programs.hpp"
 #include "jackdaw/metadata/replica_places.hpp"
 
 namespace jackdaw::controller {
 
 cluster_rules::cluster_rules(const metadata::image& image, const broker_config& config)
-    : image_(image),
-      config_(config),
-      has_eligible_replicas_(keeps_eligible_replicas(image)),
-      all_know_directories_(metadata::all_know_directories(image)) {
+    : image_(image), config_(config), has_eligible_replicas_(keeps_eligible_replicas(image)) {
   for (const auto& [id, broker] : image.brokers()) {
     if (broker->unclean_end) unclean_.push_back(id);
     if (broker->is_excluded() && !broker->fenced) excluded_ = id;
@@ -51,8 +47,7 @@ bool cluster_rules::has_log(const metadata::partition_state& state, broker_id id
 bool cluster_rules::names_directory(const metadata::partition_state& state, broker_id id,
                                     const uuid& directory) const noexcept {
   const auto* broker = image_.find_broker(id);
-  const bool may_name = all_know_directories_ || !state.directories.of(id).is_zero();
-  return may_name && !directory.is_zero() && broker != nullptr && metadata::has_to_name(state, *broker, directory);
+  return !directory.is_zero() && broker != nullptr && metadata::has_to_name(state, *broker, directory);
 }
 
 uuid cluster_rules::directory_for(broker_id id) const noexcept {

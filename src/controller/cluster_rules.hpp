@@ -60,8 +60,6 @@ class cluster_rules {
 
   // Whether the cluster keeps eligible leader replicas (KIP-966).
   bool has_eligible_replicas() const noexcept { return has_eligible_replicas_; }
-  // Whether the brokers can report their logs, so that the replica with the longest one is elected.
-  bool can_compare_logs() const noexcept { return all_know_directories_; }
 
   struct topic_demands {
     std::int32_t min_insync_replicas = 1;  // or unset_min_isr: see required_isr()
@@ -87,7 +85,6 @@ class cluster_rules {
   sorted_brokers unclean_;
   sorted_brokers incomplete_;  // they lack a data directory that they had
   bool has_eligible_replicas_;
-  bool all_know_directories_;
   const metadata::topic* demanding_ = nullptr;
   topic_demands demands_;
 };

@@ -10,7 +10,6 @@
 #include "jackdaw/controller/topics.hpp"
 #include "partition_steps.hpp"
 #include "placement.hpp"
-#include "protected_topics.hpp"
 #include "tiered_topics.hpp"
 #include "unallocated.hpp"
 
@@ -151,7 +150,6 @@ class topic_creator {
       return refuse(error_code::invalid_config, "Null value not supported for topic configs: " + nulls);
     if (auto r = check_topic_config(row.configs, layers_); !r)
       return refuse(error_code::invalid_config, r.error().detail);
-    if (auto v = check_protection_support(image_, {}, row.configs); !v.ok()) return v;
     if (auto v = check_tiering(image_, t.name, row.configs, layers_, older_voter_); !v.ok()) return v;
     row.notes = notes_on_effects(config_scope::topic, row.configs);
     return {};

@@ -7,7 +7,6 @@
 #include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/controller/replication_defaults.hpp"
 #include "jackdaw/metadata/compact_records.hpp"
-#include "jackdaw/metadata/older_programs.hpp"
 
 namespace jackdaw::controller {
 namespace {
@@ -126,9 +125,7 @@ std::span<const feature_range> supported_features() noexcept { return supported;
 std::vector<metadata::feature_support> features_of_registration() {
   std::vector<metadata::feature_support> all;
   for (const auto& f : supported) all.push_back({std::string(f.name), f.min, f.max});
-  all.push_back({std::string(credentials_feature), 0, acls_level});
-  all.push_back({std::string(schemas_feature), 0, schemas_level});
-  all.push_back({std::string(metadata::directories_feature), 0, 1});
+  all.push_back({std::string(directories_feature), 0, 1});
   all.push_back({std::string(handover_feature), 0, 1});
   all.push_back({std::string(protection_feature), 0, 1});
   all.push_back({std::string(exclusion_feature), 0, 1});

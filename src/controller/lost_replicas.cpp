@@ -5,7 +5,6 @@
 #include "broker_epochs.hpp"
 #include "jackdaw/controller/brokers.hpp"
 #include "jackdaw/controller/partitions.hpp"
-#include "jackdaw/metadata/older_programs.hpp"
 #include "jackdaw/metadata/replica_places.hpp"
 #include "partition_change.hpp"
 #include "partition_steps.hpp"
@@ -21,7 +20,7 @@ using protocol::error_code;
 class replica_assigner {
  public:
   replica_assigner(const metadata::image& image, const broker_config& config, broker_id of)
-      : image_(image), rules_(image, config), of_(of), notes_lost_(metadata::all_know_lost_replicas(image)) {}
+      : image_(image), rules_(image, config), of_(of) {}
 
   decision<assign_replicas_to_dirs_response> decide(const assign_replicas_to_dirs_request& request) {
     for (const auto& d : request.directories) {
@@ -58,12 +57,11 @@ class replica_assigner {
     const bool is_lost = metadata::is_no_directory(where);
     const bool is_known = is_lost ? metadata::has_heard(state, of_, where)
                                   : !state.lost_replicas.contains(of_) && !rules_.names_directory(state, of_, where);
-    if (is_known || (is_lost && !notes_lost_ && !state.isr.contains(of_))) return error_code::none;
+    if (is_known) return error_code::none;
     // Only the log that the state means can be on its way: an older copy that moves would take its place.
     const bool is_other = where == metadata::moving_directory && !rules_.has_log(state, of_);
     if (is_other || (!is_lost && waits_for_other_log(state))) return error_code::ineligible_replica;
     auto next = with_replica_in(rules_, *topic, state, of_, where);
-    if (next && is_lost && !notes_lost_) next->lost_replicas = state.lost_replicas;  // it only has to leave the ISR
     if (next) changed_.emplace(key, std::move(*next));
     return error_code::none;
   }
@@ -94,7 +92,6 @@ class replica_assigner {
   const metadata::image& image_;
   cluster_rules rules_;
   broker_id of_;
-  bool notes_lost_;
   std::map<state_key, metadata::partition_state> changed_;
   decision<assign_replicas_to_dirs_response> out_;
 };

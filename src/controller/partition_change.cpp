@@ -136,7 +136,7 @@ class partition_step {
   // A replica that loses its eligibility by an unclean shutdown may still have records that the last leader loses
   // later, as after a kill. So a comparison of logs waits for it (KIP-966's last known ELR).
   void remember(broker_id id) {
-    if (!rules_.can_compare_logs() || !rules_.has_log(next_, id)) return;
+    if (!rules_.has_log(next_, id)) return;
     if (next_.lost_replicas.contains(id) || next_.last_known_elr.contains(id)) return;
     next_.last_known_elr = with(next_.last_known_elr, id);
     if (next_.isr.empty()) next_.leader_recovering = true;
@@ -350,8 +350,7 @@ std::optional<partition_state> with_replica_in(cluster_rules& rules, const metad
   if (!is_usable) wanted.lost_replicas = with(wanted.lost_replicas, broker);
   if (is_usable && rules.names_directory(before, broker, where)) wanted.directories.set(broker, where);
   // Without eligible replicas, the last ISR member would stay, lead again and truncate the others.
-  if (where == metadata::damaged_directory && before.replicas.size() > 1 && rules.can_compare_logs())
-    wanted.isr = without(wanted.isr, broker);
+  if (where == metadata::damaged_directory && before.replicas.size() > 1) wanted.isr = without(wanted.isr, broker);
   wanted.isr = isr_in_line(rules, topic.id(), wanted);
   auto next = partition_step(rules, topic, before, std::move(wanted), {broker, where}).run(leader_choice::keep);
   // The leader still counts the records that the replica had before it lost them. In a new epoch only new fetches

@@ -3,16 +3,11 @@
 #include <algorithm>
 #include <iterator>
 
-#include "jackdaw/controller/features.hpp"
 #include "jackdaw/metadata/partition_visits.hpp"
 #include "partition_steps.hpp"
 
 namespace jackdaw::controller {
 namespace {
-
-bool can_hand_over(const metadata::image& image, broker_id id) {
-  return is_active(image, id) && supports(*image.find_broker(id), handover_feature, 1);
-}
 
 // Any active replica counts, because it can join the ISR before the broker's partitions are moved.
 void add_leaderships(const metadata::image& image, broker_id id, std::vector<planned_move>& moves) {
@@ -31,10 +26,10 @@ std::vector<planned_move> planned_moves(const metadata::image& image, std::span<
     if (const auto* changed = std::get_if<metadata::partition_changed>(&record)) {
       const auto* before = image.find_partition(changed->topic, changed->partition);
       const bool is_replaced = before != nullptr && changed->state.leader != before->leader;
-      if (is_replaced && !changed->state.lost_replicas.contains(before->leader) && can_hand_over(image, before->leader))
+      if (is_replaced && !changed->state.lost_replicas.contains(before->leader) && is_active(image, before->leader))
         moves.push_back({before->leader, changed->topic, changed->partition, before->leader_epoch});
     } else if (const auto* broker = std::get_if<metadata::broker_changed>(&record)) {
-      if (broker->shutting_down && !broker->unreachable && !broker->fenced && can_hand_over(image, broker->id))
+      if (broker->shutting_down && !broker->unreachable && !broker->fenced && is_active(image, broker->id))
         add_leaderships(image, broker->id, moves);
     }
   }

@@ -6,7 +6,6 @@
 
 #include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/base/deletion_protection.hpp"
-#include "jackdaw/controller/features.hpp"
 #include "jackdaw/link/settings.hpp"
 #include "jackdaw/link/sync_plan.hpp"
 
@@ -51,18 +50,6 @@ verdict check_topic_deletion(const metadata::image& image, const broker_config& 
       find_protection_violation(topic, topic_operation::delete_topic, stored_layers_of(image, config, topic)));
 }
 
-verdict check_protection_support(const metadata::image& image, const config_map& before, const config_map& after) {
-  if (!enables_protection(after) || enables_protection(before)) return {};
-  for (const auto& [id, broker] : image.brokers()) {
-    if (supports(*broker, protection_feature, 1)) continue;
-    return refuse(error_code::invalid_config,
-                  fmt::format("Deletion protection is not supported by broker {}. Upgrade all nodes first, or "
-                              "unregister that broker if it was permanently removed.",
-                              id.value()));
-  }
-  return {};
-}
-
 verdict keep_protected_configs(const metadata::image& image, const broker_config& config, std::string_view topic,
                                config_map& followed) {
   auto before = stored_layers_of(image, config, topic);
@@ -104,7 +91,6 @@ verdict protection_guard::accept(config_resource type, std::string_view name, co
                               "keep it, or {0}=false to lift it.",
                               key));
   }
-  if (auto v = check_protection_support(image_, before, after); !v.ok()) return v;
   if (!is_topic && log_configs_in(before) == log_configs_in(after)) return {};
   const resource changed{type, name};
   accepted_[changed] = after;

@@ -15,10 +15,6 @@ namespace jackdaw::controller {
 
 verdict check_topic_deletion(const metadata::image& image, const broker_config& config, std::string_view topic);
 
-// Rejects enabling the protection while a registered broker would not enforce it. The maps hold a topic's configs or
-// the cluster's defaults.
-verdict check_protection_support(const metadata::image& image, const config_map& before, const config_map& after);
-
 // For a protected mirror: replaces the source's values in `followed` that would discard records with the current ones.
 // The verdict reports the first of them.
 verdict keep_protected_configs(const metadata::image& image, const broker_config& config, std::string_view topic,

@@ -2,15 +2,12 @@
 
 #include "broker_epochs.hpp"
 #include "jackdaw/controller/brokers.hpp"
-#include "jackdaw/metadata/older_programs.hpp"
 
 namespace jackdaw::controller {
 
 std::vector<metadata::record> leave_out_broker(const metadata::image& image, broker_id id) {
   const auto* broker = image.find_broker(id);
   if (broker == nullptr || broker->fenced || broker->shutting_down) return {};
-  // A controller of an older release would never take it back.
-  if (!metadata::all_know_directories(image)) return {};
   return {metadata::broker_changed{id, broker->epoch, false, true, true}};
 }
 

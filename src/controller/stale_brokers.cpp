@@ -4,7 +4,6 @@
 #include <chrono>
 
 #include "cluster_rules.hpp"
-#include "jackdaw/metadata/older_programs.hpp"
 #include "jackdaw/metadata/partition_visits.hpp"
 
 namespace jackdaw::controller {
@@ -83,8 +82,7 @@ std::vector<metadata::record> fence_stale_broker(const metadata::image& image, c
                                                  broker_id id) {
   const cluster_rules rules(image, config);
   if (!rules.is_active(id)) return {};
-  // A controller of an older release would never revert the shutdown.
-  const bool stays_unfenced = metadata::all_know_directories(image) && has_irreplaceable_leadership(image, rules, id);
+  const bool stays_unfenced = has_irreplaceable_leadership(image, rules, id);
   return {metadata::broker_changed{id, image.find_broker(id)->epoch, !stays_unfenced, stays_unfenced}};
 }
 

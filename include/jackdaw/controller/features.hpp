@@ -65,20 +65,12 @@ inline constexpr std::int16_t dead_letters_level = 2;
 inline constexpr std::string_view groups_feature = "group.version";
 inline constexpr std::int16_t groups_level = 1;
 
-// This feature has no level in the cluster, and clients don't see it. With it a broker's program says that it can read
-// the records of users' credentials (level 1) and ACLs (level 2). A 0.3.0 controller requires it.
-inline constexpr std::string_view credentials_feature = "jackdaw.credentials";
-inline constexpr std::int16_t acls_level = 2;
-
-// The same for the schema registry's records.
-inline constexpr std::string_view schemas_feature = "jackdaw.schemas";
-inline constexpr std::int16_t schemas_level = 1;
-
-// Also only in registrations: the broker supports PrepareHandover. 0.3.0 does not.
+// These features appear only in registrations: they have no level in the cluster, and clients don't see them.
+// Release 0.5.0 requires the first three. The release check also uses the second, which 0.3.0 lacks.
+inline constexpr std::string_view directories_feature = "jackdaw.directories";
 inline constexpr std::string_view handover_feature = "jackdaw.handover";
-// The same for deletion protection.
 inline constexpr std::string_view protection_feature = "jackdaw.protection";
-// The same for the exclusion of slow brokers.
+// The broker supports the exclusion of slow brokers.
 inline constexpr std::string_view exclusion_feature = "jackdaw.exclusion";
 
 // Only features that Jackdaw really has: clients behave differently at these levels.

@@ -7,7 +7,6 @@
 #include "context/calls.hpp"
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/controller/partitions.hpp"
-#include "jackdaw/metadata/older_programs.hpp"
 #include "jackdaw/metadata/replica_places.hpp"
 #include "own_epoch.hpp"
 #include "partitions/topic_settings.hpp"
@@ -19,7 +18,6 @@ namespace {
 using protocol::error_code;
 
 constexpr duration report_again_after = std::chrono::milliseconds(50);
-// While brokers of an older version are in the cluster, the controller can't note a lost replica that it was told of.
 constexpr duration note_again_after = std::chrono::seconds(5);
 // The most replicas that one request names.
 constexpr std::size_t reported_max = 10'000;
@@ -46,19 +44,15 @@ bool replica_reports::is_in_image(const metadata::partition_state& state, const 
   const auto self = shard_.node_id();
   // Only a log with records is of interest in an unallocated partition (lost_replicas::claim).
   if (state.is_unallocated) return !metadata::is_a_directory(where);
-  if (metadata::is_no_directory(where)) {
-    return metadata::all_know_directories(*shard_.image) ? metadata::has_heard(state, self, where)
-                                                         : state.lost_replicas.contains(self);
-  }
-  return !state.lost_replicas.contains(self) && !metadata::has_to_name(*shard_.image, state, self, where);
+  if (metadata::is_no_directory(where)) return metadata::has_heard(state, self, where);
+  const auto* broker = shard_.image->find_broker(self);
+  return !state.lost_replicas.contains(self) && (broker == nullptr || !metadata::has_to_name(state, *broker, where));
 }
 
 // Drops reports that the cluster's state has already, or doesn't need. False if none is left.
 bool replica_reports::gather(protocol::assign_replicas_to_dirs_request& request) {
   request.broker_id = shard_.node_id();
   request.broker_epoch = epoch_of_this_process(shard_);
-  const bool can_note = metadata::all_know_lost_replicas(*shard_.image);
-  const bool knows_directories = metadata::all_know_directories(*shard_.image);
   std::size_t named = 0;
   for (auto at = open_.begin(); at != open_.end() && named < reported_max;) {
     const auto& [key, where] = *at;
@@ -68,16 +62,11 @@ bool replica_reports::gather(protocol::assign_replicas_to_dirs_request& request)
       at = open_.erase(at);
       continue;
     }
-    if (metadata::is_no_directory(where) && !can_note && !state->isr.contains(shard_.node_id())) {
-      ++at;
-      continue;
-    }
-    const auto& id = metadata::is_no_directory(where) && !knows_directories ? metadata::lost_directory : where;
     auto directory = std::find_if(request.directories.begin(), request.directories.end(),
-                                  [&id](const auto& d) { return d.id == id; });
+                                  [&where](const auto& d) { return d.id == where; });
     if (directory == request.directories.end()) {
       directory = request.directories.emplace(directory);
-      directory->id = id;
+      directory->id = where;
     }
     auto& topics = directory->topics;
     if (topics.empty() || topics.back().topic_id != key.topic_id) topics.emplace_back().topic_id = key.topic_id;
@@ -94,16 +83,14 @@ bool replica_reports::is_any_lost() const {
 
 task<request_rounds::next_round> replica_reports::ask() {
   protocol::assign_replicas_to_dirs_request request;
-  const bool names_any = gather(request);
-  if (open_.empty()) co_return std::nullopt;
-  if (!names_any) co_return note_again_after;
+  if (!gather(request)) co_return std::nullopt;
   if (request.broker_epoch == broker_epoch{}) co_return report_again_after;
   const auto response = co_await call(shard_, to_this_node(), request);
   if (!response || response->body.error_code != error_code::none) co_return report_again_after;
   // Only the cluster's state ends a report, whatever the answer says. This shard has that state before the answer
   // comes.
   if (open_.empty()) co_return std::nullopt;
-  // A controller of an older release doesn't keep the ids of directories; and a partition may have to wait for a log.
+  // A partition may have to wait for a log.
   co_return is_any_lost() || rounds_.has_news() ? report_again_after : note_again_after;
 }
 

@@ -10,7 +10,6 @@
 #include "context/node_pools.hpp"
 #include "entry/own_epoch.hpp"
 #include "entry/shard_calls.hpp"
-#include "jackdaw/metadata/older_programs.hpp"
 #include "jackdaw/metadata/partition_visits.hpp"
 #include "metadata_feed.hpp"
 
@@ -30,7 +29,7 @@ struct observed_stall {
 // (partitions/replication/lost_replicas.hpp). replica_reports would retry until it saw the change, and could undo that
 // repeatedly.
 task<> report_stalled_replicas(shard_state& shard, shard_set stalled) {
-  if (!shard.is_in_service || !metadata::all_know_directories(*shard.image)) co_return;
+  if (!shard.is_in_service) co_return;
   protocol::assign_replicas_to_dirs_request request;
   request.broker_id = shard.node_id();
   request.broker_epoch = epoch_of_this_process(shard);

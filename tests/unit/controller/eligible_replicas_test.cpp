@@ -198,6 +198,7 @@ TEST_F(eligible_replicas, a_leader_that_was_killed_and_is_back_before_anybody_no
   registration r;
   r.id = broker_id(2);
   r.incarnation = uuid{5, 5};
+  r.directories = {uuid{9, 1}};
   c_.apply(register_broker(c_.image(), r, broker_epoch(5000), false).records);
   // No walk: unfencing does what is left to do.
   c_.apply(unfence_broker(c_.image(), c_.config_, broker_id(2), broker_epoch(5000)).records);
@@ -212,6 +213,7 @@ TEST_F(eligible_replicas, a_leader_that_lost_records_and_is_the_only_one_leads_i
   registration r;
   r.id = broker_id(1);
   r.incarnation = uuid{5, 5};
+  r.directories = {uuid{9, 1}};
   c_.apply(register_broker(c_.image(), r, broker_epoch(5000), false).records);
   c_.apply(unfence_broker(c_.image(), c_.config_, broker_id(1), broker_epoch(5000)).records);
   EXPECT_EQ(now(), "leader 1 isr 1 recovering");
@@ -223,6 +225,7 @@ TEST_F(eligible_replicas, a_broker_with_very_much_to_leave_stays_fenced_until_it
   registration r;
   r.id = broker_id(1);
   r.incarnation = uuid{5, 5};
+  r.directories = {uuid{9, 1}};
   c_.apply(register_broker(c_.image(), r, broker_epoch(5000), false).records);
   std::vector<std::size_t> yielded;
   while (c_.image().find_broker(broker_id(1))->fenced) {
@@ -253,6 +256,7 @@ class lonely_broker : public eligible_replicas {
     c_.fence(3).fence(2);
     r_.id = broker_id(1);
     r_.incarnation = uuid{5, 5};
+    r_.directories = {uuid{9, 1}};
   }
   std::size_t come_back() {
     c_.apply(register_broker(c_.image(), r_, broker_epoch(5000), false).records);

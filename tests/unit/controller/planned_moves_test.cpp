@@ -15,13 +15,7 @@ class handover_need : public ::testing::Test {
   handover_need() {
     c_.brokers(2);
     for (const int id : {1, 2}) c_.restart(id, true).unfence(id);
-    register_features(features_of_registration());
     c_.topic("replicated", 1, {leader, follower}).topic("single", 1, {leader});
-  }
-  void register_features(std::vector<metadata::feature_support> features) {
-    auto known = *c_.image().find_broker(leader);
-    known.features = std::move(features);
-    c_.apply(std::vector<metadata::record>{known});
   }
   std::size_t moves_of(const std::vector<metadata::record>& records) const {
     return planned_moves(c_.image(), records).size();
@@ -46,13 +40,6 @@ TEST_F(handover_need, failures_need_none) {
   EXPECT_EQ(moves_of_election({leader}), 0U);
   EXPECT_EQ(moves_of(leave_out_broker(c_.image(), leader)), 0U);
   c_.apply(fence_broker(c_.image(), leader, c_.epoch_of(1)).records);
-  EXPECT_EQ(moves_of_election(), 0U);
-}
-
-TEST_F(handover_need, a_broker_of_release_0_3_0_gets_none) {
-  auto features = features_of_registration();
-  std::erase_if(features, [](const auto& f) { return f.name == handover_feature; });
-  register_features(std::move(features));
   EXPECT_EQ(moves_of_election(), 0U);
 }
 

@@ -116,11 +116,6 @@ TEST_F(protected_topics, reject_lower_defaults_that_they_inherit) {
 
 TEST_F(protected_topics, require_the_same_protection_on_all_brokers) {
   EXPECT_THAT(text(alter({{default_key_, "true"}}, "1", kind::broker)), ::testing::HasSubstr("only for all brokers"));
-  auto older = *c_.image().find_broker(broker_id{2});
-  std::erase_if(older.features, [](const auto& f) { return f.name == protection_feature; });
-  c_.apply({older});
-  EXPECT_THAT(text(alter({{key_, "true"}})), ::testing::HasSubstr("not supported by broker 2"));
-  EXPECT_THAT(text(alter({{default_key_, "true"}}, "", kind::broker)), ::testing::HasSubstr("by broker 2"));
 }
 
 TEST_F(protected_topics, allow_streams_to_purge_only_under_the_cluster_default) {

@@ -112,7 +112,10 @@ class random_cluster : public walking_cluster {
     r.id = id;
     r.incarnation = uuid{6, ++epochs_};
     if (clean) r.previous_epoch = epoch(id);
-    take(register_broker(image(), r, broker_epoch(static_cast<std::int64_t>(10'000 + epochs_)), false).records);
+    auto decided = register_broker(image(), r, broker_epoch(static_cast<std::int64_t>(10'000 + epochs_)), false);
+    // The model has no disks: every broker returns with all its logs.
+    std::get<metadata::broker_registered>(decided.records.at(0)).missing_directories.clear();
+    take(decided.records);
     if (!clean) {
       for (auto& [key, partition] : model_) {
         const auto& s = *image().find_partition(key.first, key.second);

@@ -14,7 +14,6 @@
 #include "jackdaw/base/backoff.hpp"
 #include "jackdaw/log/imported_epochs.hpp"
 #include "jackdaw/metadata/link_records.hpp"
-#include "jackdaw/metadata/older_programs.hpp"
 #include "jackdaw/protocol/messages/get_replica_log_info.hpp"
 #include "jackdaw/protocol/partition_rows.hpp"
 #include "jackdaw/tier/reconciliation.hpp"
@@ -152,7 +151,7 @@ task<controller::log_extents> measure_logs(shard_state& shard, std::vector<contr
   for (const auto& [topic, p] : partitions) {
     (*found)[{topic, p}];  // each partition has a row, so that a missing answer is seen
     const auto* state = shard.image->find_partition(topic, p);
-    if (state == nullptr || !metadata::all_know_directories(*shard.image)) continue;
+    if (state == nullptr) continue;
     for (const broker_id id : state->replicas) {
       const auto* b = shard.image->find_broker(id);
       if (b != nullptr && !b->fenced) protocol::add_partition(requests[id], topic, p);

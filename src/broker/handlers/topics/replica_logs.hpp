@@ -9,8 +9,7 @@
 
 namespace jackdaw::broker {
 
-// Asks the brokers that serve for their logs of these partitions. Gives what they have answered within `timeout`;
-// nothing while a broker of an older release is registered.
+// Asks the brokers that serve for their logs of these partitions. Gives what they have answered within `timeout`.
 task<controller::log_extents> measure_logs(shard_state& shard, std::vector<controller::partition_number> partitions,
                                            duration timeout = std::chrono::seconds(4));
 

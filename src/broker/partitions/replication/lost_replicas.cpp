@@ -5,7 +5,6 @@
 #include <algorithm>
 
 #include "context/node_pools.hpp"
-#include "jackdaw/metadata/older_programs.hpp"
 #include "jackdaw/metadata/replica_places.hpp"
 
 namespace jackdaw::broker {
@@ -16,8 +15,7 @@ uuid lost_replicas::named_by(const metadata::partition_state& state) const {
   return named == metadata::moving_directory ? uuid{} : named;
 }
 
-// The registration doesn't name directories that are away while a program of an older release is registered, so what
-// this broker knows of its own disks counts, too.
+// A registration that an earlier release stored may omit missing directories, so the local disks are checked too.
 bool lost_replicas::has_its_directory(const partition_key& key, const metadata::partition_state& state) const {
   const auto* self = shard_.image->find_broker(shard_.node_id());
   const auto named = named_by(state);
@@ -60,7 +58,8 @@ bool lost_replicas::is_older_copy(const metadata::partition_state& state) const 
 
 void lost_replicas::is_in(const partition_key& key, const metadata::partition_state& state, std::size_t directory) {
   const auto& id = shard_.storage().directory_id(directory);
-  if (!metadata::has_to_name(*shard_.image, state, shard_.node_id(), id)) return;
+  const auto* self = shard_.image->find_broker(shard_.node_id());
+  if (self == nullptr || !metadata::has_to_name(state, *self, id)) return;
   if (is_older_copy(state)) {
     if (shard_.pools().warnings.lock()->should_say("stale log copy")) {
       shard_.log(log_level::warning,
@@ -127,14 +126,9 @@ void lost_replicas::follow(partition& p, const metadata::partition_state& state)
   // The controller first has to hear that records are lost: a later report takes the place of an earlier one.
   if (!state.lost_replicas.contains(self) && !p.health().is_move_announced() && !p.health().has_unreported_fault())
     is_in(p.key(), state, p.directory());
-  // While the cluster's state has no lost replicas yet, this broker's absence from the ISR tells that the report was
-  // heard.
-  const bool is_heard = state.lost_replicas.contains(self) ||
-                        (!state.isr.contains(self) && !metadata::all_know_lost_replicas(*shard_.image));
-  if (!is_heard) return;
+  if (!state.lost_replicas.contains(self)) return;
   // A replica that was away, or took no writes, is lost in the state already, and still eligible.
-  if (p.health().has_unreported_loss() && metadata::all_know_directories(*shard_.image) &&
-      !metadata::has_heard(state, self, metadata::damaged_directory))
+  if (p.health().has_unreported_loss() && !metadata::has_heard(state, self, metadata::damaged_directory))
     return events_.replica_in(p.key(), metadata::damaged_directory);
   p.report(health_event::report_recorded);  // the controller knows: this replica may lead if it decides so
   // While there is no leader, a replica that can only be read is better than none.

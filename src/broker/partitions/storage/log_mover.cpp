@@ -8,7 +8,6 @@
 #include "discarding.hpp"
 #include "jackdaw/log/handover.hpp"
 #include "jackdaw/log/tiered.hpp"
-#include "jackdaw/metadata/older_programs.hpp"
 #include "jackdaw/metadata/replica_places.hpp"
 
 namespace jackdaw::broker {
@@ -228,11 +227,11 @@ void log_mover::begin_anew(log_move& m) {
 // without one of them then knows that it may lack the log.
 bool log_mover::is_announced(partition& p) {
   const auto* state = shard_.image->find_partition(p.topic_id(), p.name().partition);
-  if (state == nullptr || !metadata::has_to_name(*shard_.image, *state, shard_.node_id(), metadata::moving_directory))
+  const auto* self = shard_.image->find_broker(shard_.node_id());
+  if (state == nullptr || self == nullptr || !metadata::has_to_name(*state, *self, metadata::moving_directory))
     return true;
   // The announcement must not replace a pending report of damage or of the log's directory. If the broker lacks a
   // directory, the controller rejects the announcement until the replica is assigned to a directory that is present.
-  const auto* self = shard_.image->find_broker(shard_.node_id());
   if (p.health().has_unreported_fault() || !metadata::has_its_directory(*state, *self)) {
     end_move_announcement(shard_, events_, p);
     return false;
