@@ -112,8 +112,9 @@ result<net::peer_security> security_to(const broker_config& config, const listen
   return to;
 }
 
-// A dedicated controller connects only to brokers of release 0.1.0, which send it their protocol and a password. It
-// prefers the stores that are configured for the brokers' listener. Those need not exist, because Kafka ignores them.
+// A dedicated controller connects only to a broker whose request for the metadata log was forwarded to it, with the
+// broker's protocol and a password. It prefers the stores that are configured for the brokers' listener. Those need not
+// exist, because Kafka ignores them.
 net::peer_security security_to_brokers(const broker_config& config, const net::peer_security& to_controllers,
                                        std::vector<keys_in_use>& all) {
   const auto l = listener_of_brokers(config);

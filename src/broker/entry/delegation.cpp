@@ -72,11 +72,10 @@ result<delegated_response> from_peer_frame(broker_id peer, const result<std::sha
   if (!inner) return fail(errc::closed, inner.error().detail);
   if (inner->error == error_code::none)
     return delegated_response{*frame, inner->bytes, {}, duration_of_ms(inner->mute_ms)};
-  if (inner->rejection == invalid_principal_rejection) return delegation_error(peer, groups_unsupported);
   if (!inner->rejection.empty()) return delegation_error(peer, inner->rejection);
   if (inner->error == error_code::cluster_authorization_failed)
     return delegation_error(peer, "the inter-broker principal lacks CLUSTER_ACTION; add it to super.users");
-  return delegation_error(peer, "it does not support the console; upgrade it to 0.2.0 or later");
+  return delegation_error(peer, protocol::name_of(inner->error));
 }
 
 result<peer_address> address_for_delegated(const shard_state& shard, broker_id id) {

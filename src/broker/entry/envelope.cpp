@@ -144,9 +144,7 @@ result<enveloped_answer> from_envelope(bytes_view frame) {
 }
 
 std::string describe_envelope_error(error_code code) {
-  auto text = "the active controller rejected the forwarded request: " + std::string(protocol::name_of(code));
-  if (code == error_code::principal_deserialization_failure) text.append(": ").append(groups_unsupported);
-  return text;
+  return "the active controller rejected the forwarded request: " + std::string(protocol::name_of(code));
 }
 
 // ---- at the active controller
@@ -192,7 +190,7 @@ caller_ptr as_its_broker_says(const caller_ptr& here, const protocol::envelope_r
   static const security::access_policy with_acls{true, {}, false};
   static const security::access_policy open_without_acls{true, {}, true};
   const auto* tag = asked.unknown_tags.find(caller_tag);
-  if (tag == nullptr) return here;  // from a broker of an older release
+  if (tag == nullptr) return here;
   const auto forwarded = protocol::decode_message<protocol::forwarded_caller>(tag->value, 0);
   if (!forwarded) return here;
   auto made = *here;
@@ -304,7 +302,7 @@ bool is_late_change(const shard_state& shard, const protocol::envelope_request& 
 
 void handle_delegated(request_ptr outer, const protocol::envelope_request& asked, bytes_view encoded_principal) {
   auto identity = identity_in(asked, encoded_principal);
-  if (!identity) return reject_delegated(*outer, invalid_principal_rejection);
+  if (!identity) return reject_delegated(*outer, "the principal is invalid");
   auto& shard = outer->home();
   if (is_late_change(shard, asked))
     return reject_delegated(*outer, "it was delayed in the network, or the active controller changed; try again");

@@ -23,11 +23,6 @@ std::vector<std::byte> to_envelope(const request& r, bytes_view instead);
 std::vector<std::byte> to_delegating_envelope(const shard_state& shard, const caller& user, std::string_view address,
                                               bytes_view encoded);
 
-// The reason with which a broker rejects a delegated request whose principal it cannot decode.
-inline constexpr std::string_view invalid_principal_rejection = "the principal is invalid";
-inline constexpr std::string_view groups_unsupported =
-    "it does not support group ACLs; upgrade all nodes before you set jackdaw.oauth.groups.claim";
-
 // The tag of a LeaveGroup request that spares members that have been part of a generation
 // (docs/development/formats/forwarding.md).
 inline constexpr std::uint32_t only_newcomers_tag = 10000;

@@ -95,12 +95,6 @@ void merge_response(const metadata::image& image, broker_id from, const protocol
     auto& status =
         out.syncs[std::string(row.name)] = {row.sync_age_ms, std::string(row.sync_error), {}, link::read_report(row)};
     for (const auto& topic : row.skipped_topics) status.skipped_topics.emplace(topic.name, topic.reason);
-    if (status.report.status() != "unknown") continue;
-    // A coordinator of 0.2.0 reports only these.
-    std::vector<link::omission> skipped;
-    for (const auto& [name, reason] : status.skipped_topics)
-      skipped.push_back({link::omission_kind::topic, name, reason});
-    status.report.add(std::move(skipped));
   }
 }
 

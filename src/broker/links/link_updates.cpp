@@ -97,7 +97,6 @@ void handle_mirror_offsets(request_ptr r) {
         protocol::mirror_offsets_response response;
         response.error_code = outcome.error;
         response.skipped_groups = std::move(outcome.skipped_groups);
-        response.reports_conflicts = true;  // 0.3.0 brokers require it
         response.conflicts = std::move(outcome.conflicts);
         response.held_groups = std::move(outcome.held_groups);
         it.respond(response);

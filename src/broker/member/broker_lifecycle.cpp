@@ -63,9 +63,8 @@ void broker_lifecycle::controller_is(broker_id controller) {
   complete_registration();
 }
 
-// The registration may have gone through a controller or a snapshot of an older version, which leaves out what it
-// didn't know. That may show at other nodes only, so each new controller gets it again, and stores it if something is
-// missing.
+// An update can be lost when the controller changes, so each new controller gets the registration again, and stores it
+// if something is missing.
 void broker_lifecycle::complete_registration() {
   if (state_ != state::serving || controller_ == broker_id{} || completed_at_ == controller_) return;
   completed_at_ = controller_;

@@ -107,7 +107,6 @@ registration_request from_message(const broker_registration_request& message) {
   for (const auto& f : message.features)
     r.registration.features.push_back({std::string(f.name), f.min_supported_version, f.max_supported_version});
   r.registration.previous_epoch = broker_epoch{message.previous_broker_epoch};
-  // An older program doesn't send them.
   const auto* tag = message.unknown_tags.find(details_tag);
   if (tag == nullptr) return r;
   if (const auto details = protocol::decode_message<protocol::broker_details>(tag->value, 0)) {

@@ -21,7 +21,7 @@ struct registration_request {
   std::string cluster_id;
   // It only completes what the cluster knows of this very process, and registers nobody anew.
   bool is_complement = false;
-  uuid voter_directory{};  // by which the broker's process counts in the quorum; zero: an older program doesn't say
+  uuid voter_directory{};  // by which the broker's process counts in the quorum
 };
 
 // "I have seen the cluster's state up to here, and serve clients", unless the broker wants to be fenced, or to end.
@@ -45,8 +45,6 @@ struct broker_answer {
 
 // The field of a registration's answer that says in words why it was refused. Kafka's has only the error's code.
 inline constexpr std::uint32_t refusal_tag = 10000;
-// An empty field of a successful registration response. Without it, a 0.3.0 broker disregards its fast failover policy.
-inline constexpr std::uint32_t fast_failover_tag = 10001;
 
 // Sends the request to the active controller on another node. Errors are those of call().
 task<result<broker_answer>> send_broker_request(shard_context& shard, broker_request request);

@@ -22,7 +22,7 @@ request
   # Only reports conflicts. The link ID is zero, so that a controller that ignores this field rejects the request.
   validate_only: boolean tag 0
   # For a recopy or a failback, instead of `groups`: rewinds higher group offsets to these limits. `conflicts` lists the
-  # rewound groups, and `skipped_groups` the running groups. Release 0.2.0 ignores this field.
+  # rewound groups, and `skipped_groups` the running groups.
   rewinds: [partition_rewind] tag 1
     topic_id: uuid
     index: int32
@@ -36,8 +36,7 @@ response
   error_code: int16 as error_code
   # Groups for which some offsets were not stored, because they have members or commits of their own here.
   skipped_groups: [string]
-  # False from release 0.2.0.
-  reports_conflicts: boolean tag 0
+  # Tag 0 is reserved: release 0.5.0 sends it.
   # For each group and topic, one skipped offset: preferably one below the source's, then one above it.
   conflicts: [offset_conflict] tag 1
     group_id: string

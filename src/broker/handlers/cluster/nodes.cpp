@@ -34,7 +34,6 @@ void handle_broker_registration(request_ptr r) {
     message.error_code = answer.error;
     message.broker_epoch = answer.epoch;
     if (answer.error != protocol::error_code::none) message.unknown_tags.add({refusal_tag, as_bytes(answer.why)});
-    if (answer.error == protocol::error_code::none) message.unknown_tags.add({fast_failover_tag, {}});
     to.respond(message);
   });
 }

@@ -76,7 +76,7 @@ task<> survey_broker(shard_state& shard, broker_id leader, describe_producers_re
       const auto* field = p.unknown_tags.find(marker_survey_tag);
       if (field != nullptr && decode_found_markers(field->value, survey->markers)) continue;
       const std::string_view cause =
-          p.error_code == error_code::none ? "its leader runs an earlier release" : protocol::name_of(p.error_code);
+          p.error_code == error_code::none ? "invalid response" : protocol::name_of(p.error_code);
       survey->unavailable = fmt::format("{}-{} ({})", topic.name, p.partition_index.value(), cause);
     }
   }
