@@ -4,13 +4,10 @@
 
 #include <algorithm>
 #include <atomic>
-#include <boost/locale/encoding_utf.hpp>
-#include <filesystem>
 #include <string>
 #include <vector>
 
 #include "jackdaw/base/counted.hpp"
-#include "jackdaw/base/utf8.hpp"
 #include "jackdaw/broker/shard_options.hpp"
 #include "jackdaw/disk/threads.hpp"
 #include "jackdaw/net/log.hpp"
@@ -22,21 +19,6 @@ namespace {
 // Kafka's default, which its example server.properties also sets. It would cap the window at what a fast client sends
 // in a moment, and more than double the cost of a received byte.
 constexpr std::int32_t example_buffer_bytes = 102400;
-
-void take_latin_1_spelling(std::string& directory) {
-  std::string latin_1;
-  for (const char32_t c : boost::locale::conv::utf_to_utf<char32_t>(directory)) {
-    if (c > 0xff) return;
-    latin_1 += static_cast<char>(c);
-  }
-  std::error_code ignored;
-  if (!is_utf8(directory) || latin_1 == directory || !std::filesystem::is_directory(latin_1, ignored)) return;
-  // An emptied Latin-1 directory must not hide the data that was moved out of it.
-  if (std::filesystem::is_empty(latin_1, ignored) && std::filesystem::exists(directory + "/meta.properties", ignored))
-    return;
-  net::server_log().warn("Using a directory whose name is encoded in Latin-1 (path={}). Rename it to UTF-8", directory);
-  directory = std::move(latin_1);
-}
 
 // Connections and logs have seven eighths of the descriptors. The rest has to do for each shard's event loop (4) and
 // its links to the two other nodes of a usual cluster (4).
@@ -51,11 +33,6 @@ std::size_t fit_to_open_files(std::size_t shards) {
 }
 
 }  // namespace
-
-void find_directories_in_latin_1(broker_config& config) {
-  for (auto& directory : config.log_dirs) take_latin_1_spelling(directory);
-  take_latin_1_spelling(config.metadata_log_dir);
-}
 
 // Each shard keeps buffers and codec tables, and a container without a CPU quota sees all cores of its host.
 std::size_t default_shard_count(std::size_t cores, std::optional<std::uint64_t> limit_bytes) {

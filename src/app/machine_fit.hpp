@@ -30,8 +30,4 @@ void tell_of_socket_buffers(const broker_config& config);
 // For a worker pool that the system has refused another thread. Any thread; the log gets one line for all pools.
 void tell_of_thread_limit();
 
-// To Linux a path is bytes. Settings in Latin-1 become UTF-8, but a data directory that has its name in Latin-1, as
-// release 99aace6 made it from such a file, holds the node's data.
-void find_directories_in_latin_1(broker_config& config);
-
 }  // namespace jackdaw::app

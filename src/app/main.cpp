@@ -8,6 +8,7 @@
 #include "broker_process.hpp"
 #include "command_line.hpp"
 #include "crash_handler.hpp"
+#include "directory_names.hpp"
 #include "jackdaw/base/environment_variables.hpp"
 #include "jackdaw/base/image_variables.hpp"
 #include "jackdaw/disk/secret_files.hpp"
@@ -78,7 +79,8 @@ int serve(loaded_config loaded, time_point started_at) {
   }
   for (const auto& warning : loaded.warnings) net::server_log().warn("{}", warning);
   notify_service_manager(service_state::starting);
-  find_directories_in_latin_1(loaded.config);
+  if (const auto checked = check_directory_encodings(migration::node_directories(loaded.config)); !checked)
+    return report_failed_start(checked.error());
   if (const auto imported = import_kafka_cluster(loaded.config); !imported)
     return report_failed_start(imported.error());
   restrict_existing_data(loaded.config);
