@@ -71,15 +71,6 @@ std::vector<std::string> extra_mechanisms_of(const broker_config& config, const 
   return {};
 }
 
-// With an authorizer, the registry requires credentials even if no listener defines any. The console never accepted
-// SCRAM users in that case, and it allows far more than the registry.
-bool needs_scram_fallback(const broker_config& config, const listener_config& own) {
-  if (own.name != "REGISTRY" || has_own_setting(config, own, "sasl.enabled.mechanisms")) return false;
-  auto listeners = all_listeners(config);
-  if (auto controllers = listener_of_controllers(config)) listeners.push_back(std::move(*controllers));
-  return std::ranges::none_of(listeners, [&config](const auto& l) { return authenticates_clients(config, l); });
-}
-
 // Whether the endpoint's own settings make a certificate sufficient although no client listener does.
 bool enables_certificates(const broker_config& config, const listener_config& l, bool has_two_factors) {
   const bool sets_client_auth = has_own_setting(config, l, "ssl.client.auth");
@@ -88,17 +79,12 @@ bool enables_certificates(const broker_config& config, const listener_config& l,
          has_own_setting(config, l, "ssl.principal.mapping.rules");
 }
 
-// Applications often share the inter-broker listener, so metrics and the registry also accept its clients. It never
-// replaces a client listener's certificate check, because a firewall may keep that listener's clients away from it.
+// Applications often share the inter-broker listener, so metrics and the registry also accept its certificates. That
+// never replaces a client listener's check, because a firewall may keep that listener's clients away from it.
 void add_inter_broker_listener(const broker_config& config, const listener_config& own, http_access& access) {
   const auto l = std::ranges::find(config.listeners, config.inter_broker_listener, &listener_config::name);
-  if (l == config.listeners.end()) return;
+  if (l == config.listeners.end() || has_sasl(l->security)) return;
   const auto client_auth = effective_client_auth(config, *l);
-  if (has_sasl(l->security)) {
-    if (client_auth != "required" && std::ranges::count(access.sasl_listeners, l->name) == 0)
-      access.sasl_listeners.push_back(l->name);
-    return;
-  }
   // The listener's own rules may map every certificate to a super user.
   if (client_auth == "none" || effective_client_auth(config, own) == "none" || access.accepts_certificates() ||
       has_own_setting(config, *l, "ssl.principal.mapping.rules"))
@@ -129,8 +115,7 @@ http_access http_access_of(const broker_config& config, const std::vector<listen
     return [&config, value](const listener_config& l) { return effective_client_auth(config, l) == value; };
   };
   const bool enforces_certificates = std::ranges::all_of(endpoint, has_client_auth("required"));
-  http_access access{.extra_mechanisms = extra_mechanisms_of(config, own),
-                     .has_scram_fallback = needs_scram_fallback(config, own)};
+  http_access access{.extra_mechanisms = extra_mechanisms_of(config, own)};
   std::vector<std::string> mtls;
   std::vector<std::string> two_factor;
   for (const auto& l : authenticating_client_listeners(config)) {

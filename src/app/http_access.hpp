@@ -24,8 +24,6 @@ struct http_access {
   std::vector<std::string> fallback_listeners = {};
   // A password, token or session also needs a certificate that all of these listeners trust.
   std::vector<std::string> two_factor_listeners = {};
-  // All SCRAM users are accepted while no broker has an authenticating listener, whose restrictions they could bypass.
-  bool has_scram_fallback = false;
 
   bool accepts_certificates() const noexcept { return !certificate_listeners.empty() || !fallback_listeners.empty(); }
 };

@@ -98,7 +98,6 @@ bool accepted_credentials::has_bearer_tokens() const { return std::ranges::any_o
 
 accepted_credentials credentials_of(const broker::server_info& server, const http_access& access) {
   accepted_credentials accepted;
-  accepted.has_scram_fallback = access.has_scram_fallback;
   const auto add_scram = [&accepted](const auto& mechanisms) {
     for (const auto& name : mechanisms) {
       if (const auto scram = security::scram_mechanism_named(name)) accepted.scram.insert(*scram);
@@ -133,14 +132,8 @@ bool http_logins::may_brokers_authenticate_clients() const {
   return false;
 }
 
-bool http_logins::uses_scram_fallback() const {
-  return accepted_.has_scram_fallback && !broker::metadata_image_of(shard_)->brokers().empty() &&
-         !may_brokers_authenticate_clients();
-}
-
 security::stored_passwords http_logins::stored_passwords_of(const std::string& user) const {
   auto stored = broker::passwords_of(shard_, user);
-  if (uses_scram_fallback()) return stored;
   std::erase_if(stored, [this](const auto& entry) { return !accepted_.scram.contains(entry.first); });
   return stored;
 }
@@ -164,8 +157,7 @@ void http_logins::check(security::http_credentials given, std::string address, o
   a->given = std::move(given);
   const auto& [by, user, password] = a->given;
   if (by == security::http_credentials::scheme::token) return check_on_worker(std::move(a), std::move(from));
-  if (auto holder = broker::holder_of_token(shard_, user, password);
-      holder && (!accepted_.scram.empty() || uses_scram_fallback()))
+  if (auto holder = broker::holder_of_token(shard_, user, password); holder && !accepted_.scram.empty())
     return from.let_in(std::move(*holder));
   const auto now = env_.read_clock();
   a->stored = stored_passwords_of(user);
@@ -266,6 +258,8 @@ void http_logins::finish_login(attempt& a) {
 void http_logins::refuse(attempt& a) {
   const auto& first = a.askers.front().address;
   const bool has_token = a.given.by == security::http_credentials::scheme::token;
+  if (!has_token && !accepted_.has_passwords())
+    a.reason = "the endpoint accepts no passwords: set sasl.enabled.mechanisms with its listener prefix";
   broker::tell_refused_login(shard_, {"HTTP", has_token ? "Bearer" : "Basic", first, a.given.user, a.reason});
   auto refusal = login_refusal("Authentication failed: invalid credentials");
   refusal.held_for = refusals_take_;

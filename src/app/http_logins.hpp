@@ -27,7 +27,6 @@ broker::outside_caller user_named(std::string name, std::string proof);
 struct accepted_credentials {
   std::vector<const security::login_policy*> policies;  // for PLAIN users and bearer tokens
   std::set<metadata::scram_mechanism> scram;            // for SCRAM users and delegation tokens
-  bool has_scram_fallback = false;                      // see http_access
 
   bool has_passwords() const;
   bool has_bearer_tokens() const;
@@ -61,7 +60,6 @@ class http_logins {
   struct asker;
   struct attempt;
 
-  bool uses_scram_fallback() const;
   security::stored_passwords stored_passwords_of(const std::string& user) const;
   bool is_busy() const noexcept;
   void check_on_worker(std::unique_ptr<attempt> a, asker from);

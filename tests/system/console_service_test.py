@@ -122,7 +122,7 @@ class Sessions(unittest.TestCase):
 
     def test_rejects_users_of_the_inter_broker_listener(self):
         node = self.cluster.api(user='node', password='node-secret')
-        self.assertEqual(Api(self.cluster.http_ports[1], node.headers).fetch('GET', '/metrics').status, 200)
+        self.assertEqual(Api(self.cluster.http_ports[1], node.headers).fetch('GET', '/metrics').status, 401)
         node.get('/topics', status=401)
 
     def test_rejects_users_of_a_disabled_mechanism(self):

@@ -249,12 +249,12 @@ class HttpCertificates(unittest.TestCase):
         scram = 'scraper:' + self.admin('user', 'add', 'scraper').split('password: ')[1].split()[0]
         return [[self.get(self.connect(endpoint), login)[0] for login in ('app:a', 'node:n', scram)] for endpoint in ('registry', 'http')]
 
-    def test_passwords_are_those_of_broker_listeners(self):
-        self.assertEqual(self.password_statuses(), [[200, 200, 401], [200, 200, 200]])
+    def test_passwords_are_those_of_client_listeners(self):
+        self.assertEqual(self.password_statuses(), [[200, 401, 401], [200, 401, 200]])
 
     def test_endpoint_can_enable_other_mechanisms(self):
         self.assertEqual(self.password_statuses('listener.name.registry.sasl.enabled.mechanisms=SCRAM-SHA-256,SCRAM-SHA-512',
-                                                'listener.name.http.sasl.enabled.mechanisms=PLAIN'), [[200, 200, 200], [200, 200, 401]])
+                                                'listener.name.http.sasl.enabled.mechanisms=PLAIN'), [[200, 401, 200], [200, 200, 401]])
 
 
 if __name__ == '__main__':

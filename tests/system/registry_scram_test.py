@@ -1,10 +1,8 @@
 #!/usr/bin/env python3
-"""With an authorizer, the schema registry accepts all SCRAM users only if no Kafka listener in the cluster authenticates clients."""
+"""The schema registry accepts the SCRAM users of a mechanism only if a client listener or the registry itself enables it."""
 import http.client
 import json
-import pathlib
 import subprocess
-import tempfile
 import unittest
 
 from broker import BIN, Broker, free_port
@@ -16,17 +14,11 @@ PLAIN = ('sasl.enabled.mechanisms=PLAIN', 'listener.name.extra.plain.sasl.jaas.c
 
 
 class RegistryScram(unittest.TestCase):
-    @classmethod
-    def setUpClass(cls):
-        folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
-        subprocess.run([BIN / 'jackdaw', 'security', 'init', '--directory', folder / 'keys'], check=True, capture_output=True)
-        cls.tls = (f'ssl.keystore.location={folder}/keys/node-1.pem', f'ssl.truststore.location={folder}/keys/ca.pem')
-
     def node(self, *settings, extra=None, port=None):
         """`extra` is the security protocol of a second client listener."""
         port, registry = port or free_port(), free_port()
         if extra:
-            settings = (f'listeners=PLAINTEXT://127.0.0.1:{port},EXTRA://127.0.0.1:{free_port()}', *self.tls, *PLAIN,
+            settings = (f'listeners=PLAINTEXT://127.0.0.1:{port},EXTRA://127.0.0.1:{free_port()}', *PLAIN,
                         f'listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,EXTRA:{extra}', *settings)
         broker = Broker([*AUTHORIZER, f'jackdaw.schema.registry.listeners=http://127.0.0.1:{registry}', *settings], port=port)
         self.addCleanup(broker.__exit__)
@@ -50,7 +42,8 @@ class RegistryScram(unittest.TestCase):
 
     def test_scram_users_get_their_acls_on_the_registry_and_no_access_to_the_console(self):
         console = free_port()
-        broker = self.node(f'jackdaw.console.listeners=http://127.0.0.1:{console}', extra='SSL')
+        broker = self.node(f'jackdaw.console.listeners=http://127.0.0.1:{console}',
+                           'listener.name.registry.sasl.enabled.mechanisms=SCRAM-SHA-256,SCRAM-SHA-512')
         alice = self.add_user(broker)
         self.admin(broker, 'acl', 'add', 'alice', 'write', '--topic', 'orders')
         self.assertEqual([self.status(broker.registry, alice, f'/subjects/{topic}-value/versions', {'schema': '"int"'})
@@ -58,26 +51,12 @@ class RegistryScram(unittest.TestCase):
         self.assertEqual([self.status(broker.registry, login) for login in (None, basic('alice', 'wrong'))], [401, 401])
         self.assertEqual(self.status(console, alice, '/api/v1/topics'), 401)
 
-    def test_an_authenticating_listener_or_a_mechanism_list_excludes_them(self):
-        for extra, *settings in (('SASL_PLAINTEXT',), ('SSL', 'ssl.client.auth=required'),
-                                 (None, 'listener.name.registry.sasl.enabled.mechanisms=PLAIN')):
+    def test_scram_users_are_rejected_unless_their_mechanism_is_enabled(self):
+        for extra, reason in (None, 'the endpoint accepts no passwords'), ('SASL_PLAINTEXT', 'unknown user or wrong password'):
             with self.subTest(extra=extra):
-                broker = self.node(*settings, extra=extra)
+                broker = self.node(extra=extra)
                 self.assertEqual(self.status(broker.registry, self.add_user(broker)), 401)
-
-    def test_a_listener_of_another_broker_excludes_them_on_every_node(self):
-        for extra, *settings in (('SASL_PLAINTEXT',), ('SSL', 'ssl.client.auth=required')):
-            with self.subTest(extra=extra):
-                port = free_port()
-                quorum = ('jackdaw.cluster.id=5L6g3nShT-eMCtK--X86sw', f'controller.quorum.voters=1@127.0.0.1:{port}',
-                          'controller.listener.names=CONTROLLER')
-                controller = self.node(*quorum, 'node.id=1', 'process.roles=controller', f'listeners=CONTROLLER://127.0.0.1:{port}',
-                                       port=port)
-                broker = self.node(*quorum, 'node.id=2', 'process.roles=broker')
-                alice = self.add_user(broker)
-                self.wait_for_status(200, alice, controller, broker)
-                self.node(*quorum, 'node.id=3', 'process.roles=broker', *settings, extra=extra)
-                self.wait_for_status(401, alice, controller, broker)
+                broker.said(reason)
 
     def test_a_dedicated_controller_does_not_bypass_the_brokers_authentication(self):
         port = free_port()

@@ -162,7 +162,7 @@ TEST(http_rules, the_inter_broker_listener_does_not_replace_a_client_listeners_c
   EXPECT_FALSE(
       registry(sasl, {"listener.name.nodes.ssl.principal.mapping.rules=RULE:.*/node/"}).accepts_certificates());
   EXPECT_TRUE(registry("CLIENTS:SSL,NODES:SSL").fallback_listeners.empty());
-  EXPECT_EQ(registry("CLIENTS:SASL_SSL,NODES:SASL_SSL").sasl_listeners, (names{"CLIENTS", "NODES"}));
+  EXPECT_EQ(registry("CLIENTS:SASL_SSL,NODES:SASL_SSL").sasl_listeners, names{"CLIENTS"});
   EXPECT_EQ(registry("CLIENTS:SASL_SSL,NODES:SASL_SSL", {two_factors}).sasl_listeners, names{"CLIENTS"});
 }
 
