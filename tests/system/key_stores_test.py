@@ -133,7 +133,8 @@ class KeyStores(unittest.TestCase):
         self.certify('issuing', '/CN=Issuing', 'ca', 'basicConstraints=critical,CA:true\n')
         for name in 'node', 'other':
             self.certify(name, f'/CN={name}', 'issuing')
-        self.openssl('pkcs12', '-export', '-in', 'node.pem', '-certfile', 'issuing.crt', '-out', 'both.p12', '-passout', 'pass:')
+        self.join('chain.crt', 'issuing.crt', 'ca.crt')
+        self.openssl('pkcs12', '-export', '-in', 'node.pem', '-certfile', 'chain.crt', '-out', 'both.p12', '-passout', 'pass:')
         with self.broker(keys='both.p12', trust='both.p12'):
             self.connect('node')
             self.assertRaises(OSError, self.connect, 'other')

@@ -132,7 +132,7 @@ result<void> take_key(store_reader& in, const tls_store& store, store_use use, b
   std::vector<owned_certificate> unused;
   const auto count = in.number<std::uint32_t>();
   for (std::uint32_t i = 0; i < count && in.is_whole(); ++i) {
-    auto& of_trust = i == 0 ? to.certificates : is_first ? to.above_keys : unused;
+    auto& of_trust = i == 0 ? to.certificates : unused;
     auto& of_keys = is_first ? to.certificates : unused;
     if (auto taken = take_certificate(in, use == store_use::trust ? of_trust : of_keys); !taken) return taken.error();
   }

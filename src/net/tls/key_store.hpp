@@ -14,8 +14,6 @@ namespace jackdaw::net {
 struct key_store {
   owned_key key;                                // null: there is none
   std::vector<owned_certificate> certificates;  // in the order of the file
-  // Only of a trust store in JKS or PKCS12: the authorities in a private key's chain, which are no entries themselves.
-  std::vector<owned_certificate> above_keys;
 };
 
 // The private keys of a trust store aren't opened: they may have passwords of their own.

@@ -180,7 +180,7 @@ result<key_store> read_pkcs12_store(const tls_store& store, store_use use) {
     auto c = certificate_in_der(bytes);
     if (!c) return c.error();
     const bool is_above_key = use == store_use::trust && found->has_key && !is_an_entry;
-    (is_above_key ? out.above_keys : out.certificates).push_back(std::move(*c));
+    if (!is_above_key) out.certificates.push_back(std::move(*c));
   }
   if (found->key.empty()) return out;
   auto key = key_in_der(found->key);

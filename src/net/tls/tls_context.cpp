@@ -1,7 +1,7 @@
 // Settings and stores were written for Java, so Java's rules count, not OpenSSL's defaults:
 //
 //   - Each entry of a trust store is an anchor, whoever has signed it. Of a private key's chain only the first
-//     certificate is an entry; the others count, unlike in Java, if they reach a root, as earlier releases had it.
+//     certificate is an entry.
 //   - Of several authorities with one name, the one that has signed is looked for.
 //   - Cipher suites have the standards' names. Names that OpenSSL lacks or the machine forbids are passed over.
 //     A version of TLS for which no suite is named is off. Suites with DHE have parameters.
@@ -123,9 +123,6 @@ std::string sha256_fingerprint(const X509& certificate) {
 result<std::vector<owned_certificate>> read_trust_anchors(const tls_store& store) {
   auto read = read_key_store(store, store_use::trust);
   if (!read) return fail(read.error().code, "cannot load the truststore: " + read.error().detail);
-  auto& chain = read->above_keys;
-  if (std::any_of(chain.begin(), chain.end(), [](const auto& c) { return X509_self_signed(c.get(), 0) == 1; }))
-    std::move(chain.begin(), chain.end(), std::back_inserter(read->certificates));
   if (read->certificates.empty()) return tls_error("the truststore has no certificate");
   return std::move(read->certificates);
 }
