@@ -8,7 +8,7 @@
 
 namespace jackdaw::app {
 
-// Null without tiered storage. Invalid plugin settings disable it in `config`, because version 0.1.0 started with them.
-result<std::shared_ptr<tier::object_store>> open_remote_store(remote_storage_config& config);
+// Null without tiered storage.
+result<std::shared_ptr<tier::object_store>> open_remote_store(const remote_storage_config& config);
 
 }  // namespace jackdaw::app

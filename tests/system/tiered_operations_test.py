@@ -145,12 +145,8 @@ class Tiered(unittest.TestCase):
 
 
 class WithoutStore(unittest.TestCase):
-    def test_starts_with_invalid_plugin_settings_and_has_no_tiering_metrics(self):
-        cluster = Consoles(1, settings=['remote.log.storage.system.enable=true', 'rsm.config.storage.s3.bucket.name=bucket',
-                                        'rsm.config.storage.s3.endpoint.url=ftp://127.0.0.1:9'])
-        cluster.brokers[1].environment = dict(ENVIRONMENT)
-        with cluster:
-            cluster.brokers[1].said('Tiered storage is disabled')
+    def test_has_no_tiering_metrics(self):
+        with Consoles(1) as cluster:
             self.assertEqual(tiering_metric_names() & set(re.findall(r'(?m)^\w+', scrape(cluster))), set())
 
 

@@ -89,14 +89,15 @@ class TieredS3(unittest.TestCase):
         topic.wait_for_offset(EARLIEST_LOCAL, SEGMENT)
         self.assertEqual(topic.read(), topic.written)
 
-    def test_invalid_settings_fail_startup_unless_they_are_a_plugins(self):
+    def test_invalid_settings_fail_startup(self):
         broker = Broker([PREFIX + 'url=s3://tiered', PREFIX + 'region=eu west'], environment=self.s3.environment)
         self.addCleanup(broker.__exit__)
         self.assertIn(f'Invalid value for {PREFIX}region', broker.refusal()[1])
         plugin = ['remote.log.storage.system.enable=true', 'rsm.config.storage.s3.bucket.name=tiered',
                   'rsm.config.storage.s3.region=eu west']
-        with Broker(plugin, environment=self.s3.environment) as started:
-            started.said('Tiered storage is disabled: Invalid value')
+        broker = Broker(plugin, environment=self.s3.environment)
+        self.addCleanup(broker.__exit__)
+        self.assertIn(f'Invalid value for {PREFIX}region', broker.refusal()[1])
 
 
 if __name__ == '__main__':

@@ -39,8 +39,7 @@ struct remote_storage_config {
   std::int64_t retry_backoff_ms = 500;
   std::int64_t retry_backoff_max_ms = 30000;
 
-  // The URL comes from rsm.config.*. Version 0.1.0 started with any such settings, so invalid ones only cause a
-  // warning.
+  // The URL comes from rsm.config.*.
   bool is_from_plugin_settings = false;
   // Not a setting: `jackdaw storage check-remote` lowers it to test paging.
   std::uint32_t listing_page_size = 1000;

@@ -130,22 +130,25 @@ void translate_plugin_settings(settings& from, plugin_settings& plugin) {
   }
 }
 
-// Version 0.1.0 ignored Kafka's and the plugin's settings, so they fail startup only together with Jackdaw's URL.
 bool should_enable_remote_storage(settings& from, const plugin_settings& plugin, bool is_broker) {
   const bool has_url = !from.text(remote_url_key).empty();
-  const bool is_requested = from.has(remote_enable_key) ? from.get(remote_enable_key).boolean() : has_url;
-  const auto disable = [&](const std::string& why) {
-    if (is_broker) from.warn(from.origin(remote_enable_key) + ": Tiered storage is disabled: " + why);
+  if (!(from.has(remote_enable_key) ? from.get(remote_enable_key).boolean() : has_url)) {
+    if (has_url && is_broker) {
+      from.warn(from.origin(remote_enable_key) + ": Tiered storage is disabled: " + remote_enable_key +
+                "=false overrides " + remote_url_key);
+    }
+    return false;
+  }
+  const auto reject = [&](const std::string& why) {
+    from.problem(from.origin(has_url ? remote_url_key : remote_enable_key) + ": Cannot enable tiered storage: " + why +
+                 ". To run without it, set " + remote_enable_key + "=false");
     return false;
   };
-  if (!is_requested) return has_url && disable(std::string(remote_enable_key) + "=false overrides " + remote_url_key);
   const auto& backend = backend_in_use(plugin, from.text(remote_url_key));
-  if (const auto why = unsupported_plugin_setting(plugin, backend)) {
-    if (has_url) from.problem(from.origin(remote_url_key) + ": Cannot enable tiered storage: " + *why);
-    return disable(*why);
-  }
+  if (const auto why = unsupported_plugin_setting(plugin, backend)) return reject(*why);
   if (has_url || !plugin_value(plugin, backend.bucket_name).empty()) return true;
-  return disable(std::string(remote_enable_key) + " is true, but " + remote_url_key + " is not set");
+  // In Kafka, a dedicated controller has the flag but no plugin settings.
+  return is_broker && reject(std::string(remote_url_key) + " is not set");
 }
 
 void read_remote_secrets(settings& from, remote_storage_config& to) {

@@ -87,13 +87,12 @@ rsm.config.storage.gcs.credentials.path=/key.json)");
   EXPECT_FALSE(loader_reveals(google_input, "s3cr3t"));
 }
 
-TEST(config_remote, unsupported_plugin_settings_disable_the_store) {
-  EXPECT_FALSE(loaded(file("remote.log.storage.system.enable=true")).remote.is_enabled());
+TEST(config_remote, unsupported_plugin_settings_fail_startup) {
+  EXPECT_TRUE(problems(file("remote.log.storage.system.enable=true")).contains("Cannot enable tiered storage"));
   for (const char* line :
        {"encryption.enabled=True", "storage.s3.sse.kms.key.id=k", "storage.backend.class=a.GcsStorage"}) {
     auto in = aiven_file(std::string("jackdaw.config.strict=true\nrsm.config.") + line);
-    EXPECT_FALSE(loaded(in).remote.is_enabled()) << line;
-    EXPECT_TRUE(loader_reveals(in, "Tiered storage is disabled")) << line;
+    EXPECT_TRUE(problems(in).contains("Cannot enable tiered storage")) << line;
     in.overrides = {"jackdaw.remote.storage.url=s3://bucket"};
     EXPECT_NE(problems(in), "") << line;
   }
