@@ -137,16 +137,10 @@ result<std::optional<credentials>> credential_chain::from_selected_profile(const
   if (has_used_role_ && !profile.has("role_arn"))
     return fail(errc::invalid_argument,
                 std::string(context) + "role_arn was removed. Restart to use credentials without the role");
-  if (!specifies_supported_credentials(profile)) {
-    const auto unsupported = unsupported_setting(profile);
-    if (!has_used_profile_ && env("AWS_SHARED_CREDENTIALS_FILE").empty() && env("AWS_PROFILE").empty()) {
-      // Version 0.2.0 did not read the config file, so such a host used its container or instance role.
-      if (!unsupported.empty() && !std::exchange(has_warned_, true))
-        notice_(notice_level::warning,
-                fmt::format("Ignoring the AWS {}: {} is not supported", profile.source, unsupported));
+  if (!specifies_supported_credentials(profile) && unsupported_setting(profile).empty()) {
+    if (!has_used_profile_ && env("AWS_SHARED_CREDENTIALS_FILE").empty() && env("AWS_PROFILE").empty())
       return std::optional<credentials>();
-    }
-    if (unsupported.empty()) return fail(errc::invalid_argument, context + files.why_missing);
+    return fail(errc::invalid_argument, context + files.why_missing);
   }
   auto keys = with_source(profile.source, from_profile(files.profiles, profile, 0));
   if (!keys) return keys.error();

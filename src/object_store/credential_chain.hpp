@@ -11,8 +11,7 @@ namespace jackdaw::store {
 // authenticate as another principal. Used by one thread at a time.
 class credential_chain {
  public:
-  credential_chain(const s3_settings& settings, http_pool& http, notice_function notice)
-      : settings_(settings), http_(http), notice_(std::move(notice)) {}
+  credential_chain(const s3_settings& settings, http_pool& http) : settings_(settings), http_(http) {}
 
   // Reads files again on every call, because they are rotated.
   result<credentials> load();
@@ -39,8 +38,6 @@ class credential_chain {
 
   const s3_settings& settings_;
   http_pool& http_;
-  const notice_function notice_;
-  bool has_warned_ = false;
   // A file that is being rewritten must not lead to another principal.
   bool has_used_profile_ = false;
   bool has_used_role_ = false;

@@ -37,7 +37,7 @@ class s3_service final : public rest_service {
   const notice_function notice_;
   const token_source token_source_;
   http_pool http_{settings_};
-  credential_chain chain_{settings_, http_, notice_};
+  credential_chain chain_{settings_, http_};
   renewing_credentials<credentials> credentials_{name(), [this] { return chain_.load(); }, notice_};
   renewing_credentials<access_token> tokens_{name(), [this] { return token_source_(http_); }, notice_};
   guarded<signing_scope> scope_{signing_scope{settings_.region}};

@@ -25,8 +25,7 @@ struct chain_on_mock {
   scripted_server mock;
   s3_settings settings;
   http_pool http{settings};
-  std::vector<std::string> notices;
-  credential_chain chain{settings, http, [this](notice_level, const std::string& text) { notices.push_back(text); }};
+  credential_chain chain{settings, http};
 };
 
 void expect_mock_keys(const result<credentials>& keys, std::optional<wall_time> expires_at = year_2030) {
@@ -129,11 +128,12 @@ TEST(credential_chain, rejects_unsupported_and_invalid_profiles) {
   EXPECT_TRUE(t.mock.requests().empty());
 }
 
-TEST(credential_chain, skips_an_unsupported_default_profile_with_one_warning) {
-  chain_on_mock t({json_keys, json_keys});
-  for (const std::string text : {"credential_process=x", "sso_session=x"})
-    expect_mock_keys(t.load_with_config("[default]\n" + text, {{"AWS_CONTAINER_CREDENTIALS_FULL_URI", t.mock.url()}}));
-  EXPECT_THAT(t.notices, ::testing::ElementsAre(HasSubstr("credential_process is not supported")));
+TEST(credential_chain, does_not_skip_an_unsupported_default_profile) {
+  chain_on_mock t({json_keys});
+  const auto keys =
+      t.load_with_config("[default]\ncredential_process=x", {{"AWS_CONTAINER_CREDENTIALS_FULL_URI", t.mock.url()}});
+  EXPECT_THAT(error_of(keys).detail, HasSubstr("credential_process is not supported"));
+  EXPECT_TRUE(t.mock.requests().empty());
 }
 
 TEST(credential_chain, authenticates_to_the_container_endpoint) {
