@@ -24,7 +24,7 @@ class principal_mapping {
   std::optional<std::string> user_of(const std::string& subject) const;
   // The result in 0.1.0, whose L and U flags converted only ASCII letters. Empty if it equals `user`, today's result.
   std::string legacy_user_of(const std::string& subject, const std::string& user) const;
-  // The patterns that are read as RE2 syntax because they cannot be translated from Java's, each with the reason.
+  // The patterns that give another result than in Java, each with the reason.
   std::vector<std::string> syntax_warnings() const;
 
  private:

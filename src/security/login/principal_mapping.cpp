@@ -55,20 +55,14 @@ std::string as_rewrite(std::string_view java) {
   return out;
 }
 
-// Release 0.1.0 read patterns as RE2 syntax. A node that started with such a rule must still start.
 result<std::shared_ptr<const RE2>> compile_rule_pattern(const std::string& pattern, std::string& warning) {
   const auto translated = translate_java_regex(pattern);
-  auto compiled = translated ? std::make_shared<const RE2>(*translated, RE2::Quiet) : nullptr;
-  if (compiled && compiled->ok()) {
-    // Java also replaces an empty match at the end of the subject; RE2 does not.
-    if (compiled->Match("x", 1, 1, RE2::ANCHOR_BOTH, nullptr, 0))
-      warning = pattern + ": without a leading ^, Java applies the replacement twice and RE2 once";
-    return compiled;
-  }
-  const auto reason = compiled ? compiled->error() : translated.error().detail;
-  compiled = std::make_shared<const RE2>(pattern, RE2::Quiet);
-  if (!compiled->ok()) return fail(errc::invalid_argument, reason);
-  warning = pattern + ": " + reason;
+  if (!translated) return translated.error();
+  auto compiled = std::make_shared<const RE2>(*translated, RE2::Quiet);
+  if (!compiled->ok()) return fail(errc::invalid_argument, compiled->error());
+  // Java also replaces an empty match at the end of the subject; RE2 does not.
+  if (compiled->Match("x", 1, 1, RE2::ANCHOR_BOTH, nullptr, 0))
+    warning = pattern + ": without a leading ^, Java applies the replacement twice and RE2 once";
   return compiled;
 }
 

@@ -67,11 +67,9 @@ TEST(principal_mapping, rules_have_their_java_meaning) {
   EXPECT_EQ(user_of(R"(RULE:CN=(.*)/CORP\\$1/)", "CN=ann"), R"(CORP\ann)");
 }
 
-TEST(principal_mapping, re2_only_pattern_still_works_with_a_warning) {
-  const auto mapping = principal_mapping::parse("RULE:CN=([[:alpha:]]+)/$1/,RULE:O=(.*)/$1/");
-  ASSERT_TRUE(mapping);
-  EXPECT_EQ(mapping->user_of("CN=bob"), "bob");
-  EXPECT_EQ(mapping->syntax_warnings().size(), 1U);
+TEST(principal_mapping, rejects_a_pattern_in_re2_syntax) {
+  for (const std::string pattern : {"CN=([[:alpha:]]+)", "CN=(?P<name>.*)"})
+    EXPECT_FALSE(principal_mapping::parse("RULE:" + pattern + "/$1/")) << pattern;
 }
 
 TEST(principal_mapping, warns_if_java_would_apply_the_replacement_twice) {
