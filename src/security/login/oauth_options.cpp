@@ -147,20 +147,10 @@ class oauth_option_reader {
     }
   }
 
-  // As in Strimzi, oauth.check.issuer=false only makes the issuer optional. An unusable one then does not fail startup.
+  // As in Strimzi, oauth.check.issuer=false only makes the issuer optional.
   void read_issuer() {
-    const std::string name = "oauth.valid.issuer.uri";
     disabled_.issuer = !take_flag("oauth.check.issuer", true);
-    if (const auto found = options_.find(name); disabled_.issuer && found != options_.end()) {
-      const auto& value = found->second;
-      if (value.empty() || value.find("${") != std::string::npos || (!to_.issuer.empty() && to_.issuer != value)) {
-        to_.option_warnings.push_back(name +
-                                      " has no effect, because it is empty, has an unresolved ${...} reference or "
-                                      "differs from sasl.oauthbearer.expected.issuer");
-        options_.erase(found);
-      }
-    }
-    take_instead_of(name, "sasl.oauthbearer.expected.issuer", to_.issuer);
+    take_instead_of("oauth.valid.issuer.uri", "sasl.oauthbearer.expected.issuer", to_.issuer);
   }
 
   void read_audience() {
