@@ -17,7 +17,6 @@
 #include <algorithm>
 #include <array>
 #include <ctime>
-#include <iterator>
 #include <set>
 
 #include "jackdaw/net/subject_name.hpp"
