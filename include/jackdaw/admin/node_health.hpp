@@ -57,10 +57,6 @@ std::optional<node_problem> disk_nearly_full(broker_id broker, const std::string
 std::optional<node_problem> certificate_ends(broker_id broker, const std::string& listener, timestamp_ms until,
                                              timestamp_ms now);
 
-// For a broker that runs release 0.1.0, which discloses its generated password through SCRAM-SHA-256 salts. `settings`
-// is the broker's configuration, or empty if it is unknown.
-std::optional<node_problem> node_password_exposed(broker_id broker, const std::map<std::string, std::string>& settings);
-
 // What brokers' files say of one setting for groups and transactions. Nothing if they agree.
 std::optional<node_problem> settings_differ(const std::string& key, const std::map<broker_id, std::string>& by_broker);
 

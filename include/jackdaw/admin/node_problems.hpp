@@ -11,9 +11,6 @@
 
 namespace jackdaw::admin {
 
-// `response` belongs to protocol::controller_status_request().
-bool is_from_release_0_1(const protocol::api_versions_response& response);
-
 // Throws unless the connected node serves requests. `name` identifies the node in the message.
 void check_serving(net::client& client, std::string_view name);
 

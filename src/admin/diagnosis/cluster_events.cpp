@@ -12,7 +12,7 @@ namespace {
 
 result<std::vector<events::named_event>> events_in_response(const protocol::describe_cluster_response& response) {
   const auto* tag = response.unknown_tags.find(events::describe_cluster_tag);
-  if (tag == nullptr) return fail(errc::unsupported, "cluster events require Jackdaw 0.2.0 or later");
+  if (tag == nullptr) return fail(errc::unsupported, "cluster events require a Jackdaw cluster");
   return events::decode_named_events(tag->value);
 }
 

@@ -5,7 +5,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "common/required_release.hpp"
+#include "common/jackdaw_only.hpp"
 #include "jackdaw/protocol/messages/discard_corrupt_records.hpp"
 
 namespace jackdaw::admin {
@@ -66,8 +66,8 @@ void discard_corrupt_records(net::client& client, broker_id broker, const corrup
   topic.name = range.topic;
   topic.partitions.push_back({range.partition, range.first_offset, range.last_offset, {}});
   need(client.refresh_metadata(std::vector<std::string>{}));
-  const auto results = need_release_after("0.3.0", "discarding corrupt records",
-                                          client.call<protocol::discard_corrupt_records_response>(request, broker));
+  const auto results = need_jackdaw("discarding corrupt records",
+                                    client.call<protocol::discard_corrupt_records_response>(request, broker));
   if (results.body.topics.size() != 1 || results.body.topics[0].partitions.size() != 1)
     throw failure(failure_kind::failed, "the broker's response has no result for the partition");
   const auto& entry = results.body.topics[0].partitions[0];

@@ -154,8 +154,7 @@ health_findings broker_findings(const statistics& measured) {
   for (const broker_id id : cluster.unresponsive) {
     if (cluster.sick.unresponsive.contains(id)) continue;
     add(id, {"broker_unresponsive",
-             {fmt::format("Broker {} did not report its status", id.value()),
-              "it is paused, unreachable or overloaded, or it runs a release before 0.2.0",
+             {fmt::format("Broker {} did not report its status", id.value()), "it is paused, unreachable or overloaded",
               "check its server log and the inter-broker network"}});
   }
   return out;

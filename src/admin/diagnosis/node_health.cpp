@@ -229,20 +229,6 @@ std::optional<node_problem> certificate_ends(broker_id broker, const std::string
                        "", "replace the certificate file; the broker reloads it within seconds"}};
 }
 
-std::optional<node_problem> node_password_exposed(broker_id broker,
-                                                  const std::map<std::string, std::string>& settings) {
-  const bool has_scram = std::ranges::any_of(settings, [](const auto& entry) {
-    return entry.first.ends_with("sasl.enabled.mechanisms") && entry.second.find("SCRAM-SHA-256") != std::string::npos;
-  });
-  if (!settings.empty() && !has_scram) return std::nullopt;
-  return node_problem{"node_password_exposed",
-                      {fmt::format("Inter-node password of broker {} may be exposed", broker.value()),
-                       "the broker runs Jackdaw 0.1.0, in which a SCRAM-SHA-256 listener discloses most of the "
-                       "generated password to unauthenticated clients",
-                       "do a rolling upgrade of all brokers and controllers; each node generates a new password when "
-                       "it restarts"}};
-}
-
 std::optional<node_problem> settings_differ(const std::string& key, const std::map<broker_id, std::string>& by_broker) {
   std::map<std::string, std::string> brokers_with;
   for (const auto& [id, value] : by_broker) {

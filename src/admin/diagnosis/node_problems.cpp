@@ -325,8 +325,7 @@ class cluster_diagnosis {
   }
 
   void query_brokers() {
-    versions_ = read_broker_versions(with_deadline(), up_, omitted_);
-    statuses_ = controller_statuses_in(versions_);
+    statuses_ = controller_statuses_in(read_broker_versions(with_deadline(), up_, omitted_));
     activities_ = read_activity(with_deadline(), brokers_past_startup(statuses_), omitted_);
     sick_ = sick_brokers_in(activities_);
     prefer_healthy_broker();
@@ -386,11 +385,6 @@ class cluster_diagnosis {
   void check_settings() {
     settings_ = read_all_settings(with_deadline(), responding(), omitted_);
     compare_settings(settings_, problems_);
-    for (const auto& [id, response] : versions_) {
-      if (!is_from_release_0_1(response.body)) continue;
-      if (auto problem = node_password_exposed(id, settings_[id]))
-        problems_.emplace_back(std::move(*problem)).broker = id;
-    }
     const auto brokers = responding();
     cordoned_ = cordoned_brokers(with_deadline(), {brokers.begin(), brokers.end()});
   }
@@ -424,7 +418,6 @@ class cluster_diagnosis {
   broker_id bootstrap_broker_;
   std::vector<broker_id> up_;
   std::vector<broker_id> fenced_;
-  broker_versions versions_;
   controller_statuses statuses_;
   broker_activities activities_;
   sick_brokers sick_;
@@ -437,13 +430,6 @@ class cluster_diagnosis {
 };
 
 }  // namespace
-
-// Apache Kafka has no Jackdaw features, and every later release reports the controller status.
-bool is_from_release_0_1(const protocol::api_versions_response& response) {
-  const auto is_own = [](const auto& feature) { return std::string_view(feature.name).starts_with("jackdaw."); };
-  return std::ranges::any_of(response.supported_features, is_own) &&
-         response.unknown_tags.find(protocol::controller_status_tag) == nullptr;
-}
 
 // A node that has just started holds this request until it has joined its cluster.
 void check_serving(net::client& client, std::string_view name) {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "common/required_release.hpp"
+#include "common/jackdaw_only.hpp"
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/admin/share_groups.hpp"
@@ -104,8 +104,8 @@ checkpoint_moves moves_to_checkpoint(net::client& client, const std::string& gro
   protocol::fetch_checkpoint_offsets_request request;
   request.group_id = group;
   request.at_ms = at_ms;
-  const auto response = need_release_after("0.3.0", "a reset to a checkpoint",
-                                           client.call<protocol::fetch_checkpoint_offsets_response>(request));
+  const auto response =
+      need_jackdaw("a reset to a checkpoint", client.call<protocol::fetch_checkpoint_offsets_response>(request));
   const auto& body = response.body;
   if (body.error_code != error_code::none) throw refused(group_named(group), body.error_code, body.error_message);
   checkpoint_moves out{body.checkpoint_ms, {}, {}};

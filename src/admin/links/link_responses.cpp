@@ -12,7 +12,7 @@ failure link_call_failure(const error& why) {
   if (why.code != errc::unsupported) return failure(why);
   failure unsupported(failure_kind::failed,
                       "Cluster links are not supported by this cluster: " + why.detail +
-                          ". The destination of a link must be a Jackdaw cluster; upgrade it if it is an older release",
+                          ". The destination of a link must be a Jackdaw cluster",
                       "--bootstrap-server is the destination, and --from is the source");
   unsupported.code = protocol::error_code::unsupported_version;
   return unsupported;

@@ -49,8 +49,7 @@ std::string encode_import_token(const import_token& token) {
   out.numbers({std::ssize(token.blocks)});
   for (const auto& block : token.blocks) out.numbers({static_cast<std::int64_t>(block.bytes), block.checksum});
   out.text(token.writes ? encode_write_state(*token.writes) : "");
-  // Release 0.3.0 knows only murmur2. It continues such a token, and rejects any other.
-  if (token.hash != key_hash::murmur2 || token.rejects_tombstones) out.numbers({static_cast<int>(token.hash)});
+  out.numbers({static_cast<int>(token.hash)});
   if (token.rejects_tombstones) out.numbers({1});
   return out.finish();
 }

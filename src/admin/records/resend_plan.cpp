@@ -131,7 +131,6 @@ std::string encode_resend_state(const resend_state& state) {
   for (const auto at : batch.offsets) out.numbers({at - std::exchange(previous, at)});
   out.numbers({state.started_ms});
   out.text(state.writes ? encode_write_state(*state.writes) : "");
-  // Optional, so that release 0.3.0 can continue most tokens.
   if (const auto& unsent = state.first_unsent) out.numbers({unsent->partition.value(), unsent->at.value()});
   // A rejected record also sets first_unsent.
   for (const auto rejected : batch.rejected) out.numbers({rejected.value()});

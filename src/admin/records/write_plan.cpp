@@ -141,10 +141,7 @@ std::string encode_write_state(const write_state& state) {
     for (const auto& [id, p] : topic.partitions)
       out.numbers({id.value(), p.epoch, p.next_sequence, p.done, p.batch_max});
   }
-  // Release 0.3.0 knows only murmur2. It continues such a state, and rejects any other.
-  if (std::ranges::any_of(state.topics, [](const auto& topic) { return topic.hash != key_hash::murmur2; })) {
-    for (const auto& topic : state.topics) out.numbers({static_cast<int>(topic.hash)});
-  }
+  for (const auto& topic : state.topics) out.numbers({static_cast<int>(topic.hash)});
   return out.finish();
 }
 

@@ -1,6 +1,6 @@
 #include "jackdaw/admin/token_requests.hpp"
 
-#include "common/required_release.hpp"
+#include "common/jackdaw_only.hpp"
 #include "jackdaw/protocol/messages/expire_delegation_token.hpp"
 #include "jackdaw/protocol/messages/renew_delegation_token.hpp"
 #include "jackdaw/protocol/messages/revoke_delegation_tokens.hpp"
@@ -72,8 +72,8 @@ std::int32_t revoke_tokens(net::client& client, const std::string& user, bool va
   protocol::revoke_delegation_tokens_request request;
   request.principal = principal;
   request.validate_only = validate_only;
-  const auto answered = need_release_after("0.2.0", "revoking a user's delegation tokens",
-                                           client.call<protocol::revoke_delegation_tokens_response>(request));
+  const auto answered = need_jackdaw("revoking a user's delegation tokens",
+                                     client.call<protocol::revoke_delegation_tokens_response>(request));
   if (answered.body.error_code != error_code::none)
     throw refused("failed to revoke delegation tokens", answered.body.error_code, answered.body.error_message);
   return answered.body.token_count;

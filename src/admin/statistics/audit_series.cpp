@@ -12,9 +12,7 @@ void add_audit_series(broker_id node, const protocol::describe_statistics_respon
   const auto code = response.error_code;
   if (code == protocol::error_code::cluster_authorization_failed) throw refused("audit log", code);
   if (code != protocol::error_code::none) {
-    const auto reason = code == protocol::error_code::invalid_request
-                            ? std::string("it runs an older version")
-                            : std::string(refused("audit log", code).reason());
+    const std::string reason(refused("audit log", code).reason());
     omitted.push_back({node, "node " + std::to_string(node.value()) + " did not report its audit log: " + reason});
     return;
   }

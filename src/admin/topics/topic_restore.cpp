@@ -6,7 +6,7 @@
 #include <set>
 #include <utility>
 
-#include "common/required_release.hpp"
+#include "common/jackdaw_only.hpp"
 #include "jackdaw/admin/group_changes.hpp"
 #include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/admin/topic_requests.hpp"
@@ -73,10 +73,7 @@ topic_restore send_topic_restore(net::client& client, const std::string& topic, 
   request.allow_incomplete = order.allow_incomplete;
   request.validate_only = validate_only;
   request.through_newest = order.through_newest;
-  auto sent = client.call<protocol::restore_topic_response>(request);
-  const auto response = order.through_newest
-                            ? need_release_after("0.4.0", "restoring up to the newest checkpoint", std::move(sent))
-                            : need_release_after("0.3.0", "restoring a topic", std::move(sent));
+  const auto response = need_jackdaw("restoring a topic", client.call<protocol::restore_topic_response>(request));
   const auto code = response.body.error_code;
   if (code == protocol::error_code::topic_already_exists) {
     failure exists(failure_kind::already_exists, topic_named(name) + " exists, and a restore never overwrites a topic",
@@ -96,8 +93,8 @@ topic_restore send_topic_restore(net::client& client, const std::string& topic, 
 
 std::vector<deleted_topic> list_deleted_topics(net::client& client) {
   const auto response =
-      need_release_after("0.4.0", "listing deleted topics",
-                         client.call<protocol::list_deleted_topics_response>(protocol::list_deleted_topics_request{}));
+      need_jackdaw("listing deleted topics",
+                   client.call<protocol::list_deleted_topics_response>(protocol::list_deleted_topics_request{}));
   if (response.body.error_code != protocol::error_code::none)
     throw refused("failed to list deleted topics", response.body.error_code, response.body.error_message);
   std::vector<deleted_topic> topics;

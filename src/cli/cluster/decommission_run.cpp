@@ -100,7 +100,7 @@ class decommission_runner {
   // The planner cannot see the cordon of a broker that is down, but the broker may return.
   void cordon_offline_broker(broker_id id) {
     const auto changed = attempt([&] { set_cordon(ctx_.client(), id, true); });
-    // Older brokers reject the request. A broker that returns during this run is cordoned then.
+    // Apache Kafka rejects the request. A broker that returns during this run is cordoned then.
     if (!changed && changed.error().code != protocol::error_code::invalid_request) throw failure(changed.error());
     cordoned_offline_.insert(id);
     report(format_nodes("broker", {id}) + (changed ? " cordoned" : " is down and could not be cordoned"));

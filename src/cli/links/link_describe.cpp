@@ -229,10 +229,6 @@ void run_link_describe(context& ctx, const link_describe_options& o) {
   }
   std::string notes;
   for (const auto& mirror : listing.mirrors) notes += mirror_problems(mirror, one.is_paused);
-  if (one.report.entries.empty()) {  // a broker of 0.2.0 sends no report
-    for (const auto& skipped : one.skipped_topics)
-      notes += fmt::format("Skipped {}: {}\n", skipped.topic, skipped.reason);
-  }
   context::print("\n" + notes);
   print_report(one.report);
   context::print(link_next_step(listing, one));

@@ -12,7 +12,6 @@
 #include "jackdaw/admin/node_problems.hpp"
 #include "jackdaw/admin/partition_health.hpp"
 #include "jackdaw/base/counted.hpp"
-#include "jackdaw/protocol/controller_status.hpp"
 #include "support/source_path.hpp"
 
 namespace jackdaw::admin {
@@ -124,26 +123,6 @@ TEST(node_health, alerts_say_what_cluster_explain_says) {
                             [&](const std::regex& alert) { return std::regex_match(sentence, alert); }))
         << "no alert in config/monitoring/alerts.yml says: " << sentence;
   }
-}
-
-TEST(node_password, only_release_0_1_is_affected) {
-  protocol::api_versions_response response;
-  response.supported_features.emplace_back().name = "metadata.version";
-  EXPECT_FALSE(is_from_release_0_1(response));  // Apache Kafka
-  response.supported_features.emplace_back().name = "jackdaw.schemas";
-  EXPECT_TRUE(is_from_release_0_1(response));
-  const std::byte status{1};
-  response.unknown_tags.add({protocol::controller_status_tag, bytes_view(&status, 1)});
-  EXPECT_FALSE(is_from_release_0_1(response));
-}
-
-TEST(node_password, is_exposed_unless_scram_sha_256_is_known_to_be_disabled) {
-  std::map<std::string, std::string> settings;
-  EXPECT_TRUE(node_password_exposed(broker_id{1}, settings));
-  settings["sasl.enabled.mechanisms"] = "PLAIN,SCRAM-SHA-512";
-  EXPECT_FALSE(node_password_exposed(broker_id{1}, settings));
-  settings["listener.name.clients.sasl.enabled.mechanisms"] = "PLAIN,SCRAM-SHA-256";
-  EXPECT_TRUE(node_password_exposed(broker_id{1}, settings));
 }
 
 }  // namespace

@@ -4,9 +4,9 @@ export class TestedConditions {
   /** @type {Map<string, boolean>} */
   #compared = new Map();
 
-  /** @param {{ tested_conditions?: { condition: string, compared: boolean }[] }} step An older node omits the list. */
+  /** @param {{ tested_conditions: { condition: string, compared: boolean }[] }} step */
   add(step) {
-    for (const { condition, compared } of step.tested_conditions ?? []) {
+    for (const { condition, compared } of step.tested_conditions) {
       this.#compared.set(condition, compared || Boolean(this.#compared.get(condition)));
     }
   }
