@@ -158,8 +158,6 @@ test('produces from a template, selects the invalid field and marks plain JSON',
   await cluster.api('POST', 'topics/records.template/records', { value: '{"id": "b"}', value_format: 'text' });
   await click(page, 'Refresh');
   await expect(rowsOf(page).locator('.badge.danger')).toHaveText(['malformed']);
-  await ui.open('#/topics/records.template/records?q=amount');
-  await expect(page.getByLabel('Decimals and dates')).toHaveValue('raw');
 });
 
 test('edits one part of a record and keeps the bytes of the others', async ({ page, ui, cluster }) => {

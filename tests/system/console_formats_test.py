@@ -58,8 +58,8 @@ class Formats(unittest.TestCase):
     def test_produces_any_protobuf_message(self):
         path, schema_id = self.create('orders', 'PROTOBUF', SHOP)
         body = {'value': '{"id": "o"}', 'value_format': 'registry'}
-        self.assertEqual(self.stored(path, self.api.post(path, body)), framing(schema_id) + b'\0\x0a\1o')
-        self.assertIn('shop.Order', self.api.post(path, {**body, 'json_style': 'readable'}, status=400)['message'])
+        self.assertIn('shop.Order', self.api.post(path, body, status=400)['message'])
+        self.assertEqual(self.stored(path, self.api.post(path, {**body, 'value_message': 'Customer'})), framing(schema_id) + b'\0\x0a\1o')
         self.assertEqual(self.stored(path, self.api.post(path, {**body, 'value_message': 'Order'})), framing(schema_id) + b'\2\2\x12\1o')
         self.assertEqual(self.api.get(f'{path}/0/1')['value_info']['message'], 'shop.Order')
         schemas = self.api.post(f'{path}/schemas', {})

@@ -58,18 +58,14 @@ encoded_with_schema encode_with_schema(const schema::parsed_schema& with, const 
   const bool is_protobuf = with.type() == schema::schema_type::protobuf;
   if (!is_protobuf && !input.message.empty())
     throw invalid_record_input("A message name for the " + name + " requires a Protobuf schema", name);
-  // Another message's JSON often fits the first one, too. Only requests that 0.2.0 accepted get that default.
-  const bool has_default_message = input.format == input_format::registry && !input.style;
-  if (!has_default_message) require_message_name(with, input.message, part);
+  // Another message's JSON often fits the first one too, so there is no default.
+  require_message_name(with, input.message, part);
   const auto indexes = with.message_prefix(input.message);
   if (!indexes) throw invalid_record_input("Invalid " + name + " message: " + indexes.error().detail, name);
   std::string field;
   const auto bytes = with.encode_json(json, {input.style, input.message}, field);
   if (!bytes) {
-    // This lists the other messages, which the value may have been meant for.
-    const auto hint = attempt([&] { require_message_name(with, input.message, part); });
-    throw invalid_record_input("The " + name + " is not valid against " + schema_name + ": " + bytes.error().detail +
-                                   (hint ? "" : ". " + hint.error().text),
+    throw invalid_record_input("The " + name + " is not valid against " + schema_name + ": " + bytes.error().detail,
                                input_field_of(part, input) + (field.empty() ? "" : '.' + field));
   }
   const auto text = as_text(*bytes);

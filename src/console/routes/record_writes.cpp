@@ -61,9 +61,7 @@ inline constexpr std::string_view input_format_help =
 inline constexpr std::string_view input_style_help =
     "How JSON represents decimals, dates and similar types. Default: raw, but a value that the readable style would "
     "read differently is rejected.";
-inline constexpr std::string_view input_message_help =
-    "The Protobuf message. If the schema has several, it is required with json_style or proto_file. Default: the "
-    "first.";
+inline constexpr std::string_view input_message_help = "The Protobuf message. Required if the schema has several.";
 inline constexpr std::string_view input_window_help =
     "For windowed keys of Kafka Streams. The key is then JSON with key, start and, for a session, end.";
 inline constexpr std::string_view input_proto_help = "The text of a .proto file for the format protobuf";

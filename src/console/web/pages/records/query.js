@@ -2,7 +2,7 @@
 import { button, disclosure, field, form, format, h, toolbar, when } from '../../lib/kit.js';
 import { conditionFields, readConditions } from './conditions.js';
 import { formatOptions, windowOptions } from './content.js';
-import { conditionsOf, defaults, defaultStyle, midnight, settingsOf, usesProto, whereOf } from './settings.js';
+import { conditionsOf, defaults, midnight, settingsOf, usesProto, whereOf } from './settings.js';
 
 /** @import { Values } from '../../lib/kit.js' */
 /** @import { Settings } from './settings.js' */
@@ -79,7 +79,7 @@ function changesOf(values) {
   for (const name of ['time', 'from', 'to']) values[name] &&= String(Date.parse(values[name]));
   if (values.to && Number(values.to) <= Number(values.from)) throw new Error('The end must be after the start.');
   values.where = whereOf(readConditions(values));
-  return Object.fromEntries(Object.entries({ ...defaults, json_style: defaultStyle(values.q, values.name) })
+  return Object.fromEntries(Object.entries(defaults)
     .map(([name, value]) => [name, values[name] === value ? null : values[name]]));
 }
 

@@ -12,14 +12,9 @@ export const defaults = {
   json_style: 'readable', isolation_level: 'read_committed',
 };
 
-/** Links from release 0.2.0 have no style, and their search text is raw.
- * @param {string | null} q @param {string | null} name */
-export const defaultStyle = (q, name) => (q || name ? 'raw' : 'readable');
-
 /** @param {URLSearchParams} query @returns {Settings} */
 export const settingsOf = (query) => Object.fromEntries(
-  Object.entries({ ...defaults, json_style: defaultStyle(query.get('q'), query.get('name')) })
-    .map(([name, value]) => [name, query.get(name) ?? value]));
+  Object.entries(defaults).map(([name, value]) => [name, query.get(name) ?? value]));
 
 /** @param {string | null} json @param {(item: any) => boolean} isValid @returns {any[] | null} */
 function listOf(json, isValid) {
