@@ -1,38 +1,14 @@
 #include "jackdaw/net/http_client.hpp"
 
 #include <boost/beast/core/string.hpp>
-#include <set>
 
 #include "http_connection.hpp"
-#include "jackdaw/base/guarded.hpp"
 #include "jackdaw/net/tls.hpp"
 #include "jackdaw/net/url_text.hpp"
 #include "tcp_connect.hpp"
 
 namespace jackdaw::net {
 namespace {
-
-// Servers that were last reached directly in spite of a proxy. They try that first, because a firewall that drops the
-// proxy's packets would otherwise delay every connection by a timeout.
-guarded<std::set<std::string>>& direct_servers() {
-  // Never destroyed, because a request's thread can outlive main().
-  static auto* const servers = new guarded<std::set<std::string>>();
-  return *servers;
-}
-
-void remember_route(const web_address& server, bool is_direct) {
-  if (is_direct) {
-    direct_servers().lock()->insert(host_and_port(server));
-  } else {
-    direct_servers().lock()->erase(host_and_port(server));
-  }
-}
-
-// A server may admit only one route's address, and a proxy that terminates TLS reports its own errors as responses.
-bool may_depend_on_route(const result<http_answer>& response) {
-  if (!response) return true;
-  return response->status == 400 || response->status == 401 || response->status == 403 || response->status >= 500;
-}
 
 std::string bracketed_host(const web_address& server) {
   return server.host.find(':') == std::string::npos ? server.host : '[' + server.host + ']';
@@ -41,6 +17,7 @@ std::string bracketed_host(const web_address& server) {
 }  // namespace
 
 // Boost.URL would reject addresses that work: a raw '@' or '#' in a password, an IPv6 zone and a service name as port.
+// Boost 1.81 also rejects a host name that starts with an IPv4 address, such as 10.0.0.1.nip.io.
 result<web_address> parse_web_address(std::string_view url) {
   web_address out;
   out.is_secure = url.starts_with("https://");
@@ -99,51 +76,12 @@ result<http_answer> http_client::ask(const http_question& question) {
   if (!connection_ || !connection_->try_reuse(budget)) {
     if (auto connected = connect(); !connected) return connected.error();
   }
-  auto response = connection_->exchange(question, options_.body_bytes_max);
-  const auto proxy = optional_proxy();
-  if (!proxy || !may_depend_on_route(response)) return response;
-  // An ordinary result of a request with a body, such as a token request with an expired code.
-  if (response && response->status == 400 && question.method != "GET") return response;
-  const bool was_direct = is_direct_;
-  connection_.reset();
-  const bool is_rejected = response && (response->status == 401 || response->status == 403);
-  if (question.choose_sink || (question.method != "GET" && !is_rejected)) {
-    remember_route(server_, !was_direct);  // the request may have taken effect, so only the next one changes its route
-    return response;
-  }
-  if (!connect_through(was_direct ? proxy : std::nullopt)) return response;
-  auto second = connection_->exchange(question, options_.body_bytes_max);
-  if (may_depend_on_route(second)) {
-    connection_.reset();
-    return response;
-  }
-  remember_route(server_, is_direct_);
-  return second;
+  return connection_->exchange(question, options_.body_bytes_max);
 }
 
-std::optional<web_address> http_client::optional_proxy() const {
-  return options_.proxy.is_required ? std::nullopt : options_.proxy.address_for(server_);
-}
-
-// No request has been sent yet, so the other route is safe for every method. Each route has the whole timeout.
 result<void> http_client::connect() {
-  const auto proxy = optional_proxy();
-  if (!proxy) {
-    auto connected = connect_through(options_.proxy.address_for(server_));
-    const auto valid = options_.proxy.check(server_);
-    if (connected || valid) return connected;
-    return fail(connected.error().code, connected.error().detail + ". " + valid.error().detail);
-  }
-  const bool was_direct = direct_servers().lock()->contains(host_and_port(server_));
-  const auto first = connect_through(was_direct ? std::nullopt : proxy);
-  if (first) return {};
-  if (const auto second = connect_through(was_direct ? proxy : std::nullopt); !second)
-    return fail(first.error().code, first.error().detail + "; " + second.error().detail);
-  remember_route(server_, is_direct_);
-  return {};
-}
-
-result<void> http_client::connect_through(const std::optional<web_address>& proxy) {
+  if (auto valid = options_.proxy.check(server_); !valid) return valid;
+  const auto proxy = options_.proxy.address_for(server_);
   wait_budget budget(options_.patience, options_.bytes_per_second_min, options_.cancel.get());
   const auto& next_hop = proxy ? *proxy : server_;
   auto socket = tcp_connect(next_hop.host, next_hop.port, budget);
@@ -151,7 +89,6 @@ result<void> http_client::connect_through(const std::optional<web_address>& prox
   auto fresh = std::make_unique<http_connection>(std::move(*socket), server_, budget);
   if (auto established = fresh->establish(proxy, options_.tls); !established) return established;
   connection_ = std::move(fresh);
-  is_direct_ = !proxy;
   return {};
 }
 

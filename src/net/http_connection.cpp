@@ -45,7 +45,8 @@ result<void> http_connection::establish(const std::optional<web_address>& proxy,
     if (!response || response->status / 100 != 2) {
       return fail(errc::unreachable, "proxy " + host_and_port(*proxy) + " did not connect to " +
                                          (response ? request.target + ": HTTP " + std::to_string(response->status)
-                                                   : response.error().detail));
+                                                   : response.error().detail) +
+                                         "; to connect directly, add the host to NO_PROXY");
     }
   }
   boost::system::error_code problem;

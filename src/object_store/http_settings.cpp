@@ -15,7 +15,6 @@ bool has_valid_host_and_port(const net::web_address& address) {
 result<http_settings> resolve_http_settings(const remote_storage_config& config, const variables& environment,
                                             const net::web_address& server) {
   auto proxy = net::proxy_settings::of(environment);
-  proxy.is_required = true;
   if (auto valid = proxy.check(server); !valid) return valid.error();
   return http_settings{config.ca_file, std::move(proxy), duration_of_ms(config.request_timeout_ms), environment};
 }

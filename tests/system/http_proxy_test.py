@@ -29,13 +29,6 @@ class Tunnel(http.server.BaseHTTPRequestHandler):
         pass
 
 
-class RejectedTunnel(Tunnel):
-    def respond(self, connection):
-        connection.recv(65536)
-        if self.server.status:
-            connection.sendall(b'HTTP/1.1 %d No\r\nContent-Length: 0\r\n\r\n' % self.server.status)
-
-
 class RecordingTunnel(Tunnel):
     def respond(self, connection):
         self.server.targets += [line for line in connection.recv(65536).decode().splitlines() if line.startswith('Host')]
@@ -58,35 +51,20 @@ class Proxy(unittest.TestCase):
         self.addCleanup(server.shutdown)
         return server
 
-    def browser(self, proxy):
+    def browser(self, proxy, no_proxy=''):
         port = free_port()
         more = [f'jackdaw.console.listeners=http://127.0.0.1:{port}', f'jackdaw.console.oidc.ca.file={self.provider.ca_file}']
-        environment = {'https_proxy': '', 'HTTPS_PROXY': proxy, 'no_proxy': '', 'NO_PROXY': ''}
+        environment = {'https_proxy': '', 'HTTPS_PROXY': proxy, 'no_proxy': '', 'NO_PROXY': no_proxy}
         self.broker = self.enterContext(Broker(settings(self.provider.issuer, *more), environment=environment))
         return Browser(types.SimpleNamespace(console_ports={1: port}), self.provider)
 
-    def test_the_proxy_is_tried_first(self):
+    def test_every_request_uses_the_proxy(self):
         self.assertEqual(self.browser(self.proxy.address).sign_in(), '#/topics')
         self.assertGreaterEqual(len(self.proxy.targets), 3)   # discovery, token and keys
 
-    def test_an_expired_code_does_not_change_the_route(self):
-        browser = self.browser(self.proxy.address)
-        self.assertIn('sign_in_error', browser.finish(browser.authorize() | {'code': 'expired'}))
-        self.proxy.targets.clear()
-        self.assertEqual(browser.sign_in(), '#/topics')
-        self.assertTrue(self.proxy.targets)
-
-    def test_a_provider_that_the_proxy_cannot_reach_is_contacted_directly(self):
-        for proxy in self.firewall.address, 'socks5://' + self.proxy.address:
-            self.assertEqual(self.browser(proxy).sign_in(), '#/topics')
-        self.assertEqual((len(self.firewall.targets), self.proxy.targets), (1, []))
-
-    def test_a_provider_that_rejects_the_proxy_is_contacted_directly(self):
-        for status in 401, 403, 503, None:
-            proxy = self.serve(RejectedTunnel)
-            proxy.status = status
-            self.assertEqual(self.browser(proxy.address).sign_in(), '#/topics')
-            self.assertEqual(len(proxy.targets), 1)
+    def test_a_host_in_no_proxy_is_contacted_directly(self):
+        self.assertEqual(self.browser(self.firewall.address, no_proxy='localhost,127.0.0.1').sign_in(), '#/topics')
+        self.assertEqual(self.firewall.targets, [])
 
     def test_the_host_header_has_a_default_port_only_if_the_url_has_it(self):
         for host in 'localhost', 'localhost:443':
@@ -94,9 +72,8 @@ class Proxy(unittest.TestCase):
             self.browser(proxy.address).start()
             self.assertEqual(proxy.targets[:2], ['localhost:443', f'Host: {host}'])
 
-    def test_an_unusable_proxy_is_reported(self):
-        self.provider.issuer = 'https://' + self.firewall.address
-        for proxy, message in ((self.firewall.address, f'proxy {self.firewall.address} did not connect'),
+    def test_an_unusable_proxy_is_reported_and_not_bypassed(self):
+        for proxy, message in ((self.firewall.address, f'proxy {self.firewall.address} did not connect.*NO_PROXY'),
                                ('socks5://' + self.proxy.address, 'Invalid value for HTTPS_PROXY')):
             self.assertNotEqual(self.browser(proxy).start().status, 200)
             self.broker.said(message)

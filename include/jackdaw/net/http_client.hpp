@@ -41,9 +41,6 @@ result<web_address> parse_web_address(std::string_view url);
 struct proxy_settings {
   std::string url = {};
   std::string no_proxy = {};
-  // If false, a server that the proxy cannot reach is contacted directly. HTTPS_PROXY is often set for the object store
-  // alone, and such a proxy need not reach internal servers.
-  bool is_required = false;
 
   static proxy_settings of(const std::vector<std::pair<std::string, std::string>>& environment);
   static const proxy_settings& of_process();
@@ -106,14 +103,11 @@ class http_client {
   const web_address& server() const noexcept { return server_; }
 
  private:
-  std::optional<web_address> optional_proxy() const;
   result<void> connect();
-  result<void> connect_through(const std::optional<web_address>& proxy);
 
   web_address server_;
   http_client_options options_;
   std::unique_ptr<http_connection> connection_;
-  bool is_direct_ = true;  // of that connection
 };
 
 }  // namespace jackdaw::net
