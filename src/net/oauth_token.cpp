@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <boost/json/parse.hpp>
 
+#include "jackdaw/base/uri.hpp"
 #include "jackdaw/net/http_client.hpp"
 #include "jackdaw/security/oidc.hpp"
 
@@ -18,11 +19,7 @@ constexpr std::size_t oauth_response_bytes_max = 64 * 1024;
 http_question oauth_request(const oauth_client& client, const std::string& path) {
   http_question request{.method = "POST", .target = path, .body = "grant_type=client_credentials"};
   request.headers = {{"Content-Type", "application/x-www-form-urlencoded"}, {"Accept", "application/json"}};
-  if (!client.scope.empty()) request.body += "&scope=";
-  for (const char c : client.scope) {
-    const bool is_plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-    request.body += is_plain ? std::string(1, c) : fmt::format("%{:02X}", static_cast<unsigned char>(c));
-  }
+  if (!client.scope.empty()) request.body += "&scope=" + uri_encode(client.scope);
   return request;
 }
 

@@ -6,6 +6,8 @@
 #include <openssl/x509.h>
 
 #include <array>
+#include <boost/algorithm/hex.hpp>
+#include <iterator>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -56,16 +58,12 @@ std::string text_of(const ASN1_STRING* value) {
 
 // "1.2.840.113549.1.9.1=#1603..." : the value as it is encoded.
 std::string by_number(const ASN1_OBJECT* type, const ASN1_STRING* value) {
-  constexpr std::string_view digits = "0123456789abcdef";
   std::array<char, 128> number{};
   OBJ_obj2txt(number.data(), static_cast<int>(number.size()), type, 1);
   std::string out = std::string(number.data()) + "=#";
   unsigned char* bytes = nullptr;
   const int size = i2d_ASN1_PRINTABLE(value, &bytes);
-  for (int i = 0; i < size; ++i) {
-    out += digits[bytes[i] >> 4U];
-    out += digits[bytes[i] & 15U];
-  }
+  if (size > 0) boost::algorithm::hex_lower(bytes, bytes + size, std::back_inserter(out));
   OPENSSL_free(bytes);
   return out;
 }

@@ -1,6 +1,7 @@
 #include "jackdaw/security/aws_signature.hpp"
 
 #include <algorithm>
+#include <boost/algorithm/hex.hpp>
 #include <chrono>
 #include <utility>
 #include <vector>
@@ -14,15 +15,7 @@ namespace {
 
 constexpr auto aws_hash = metadata::scram_mechanism::sha_256;
 
-std::string aws_hex(std::string_view bytes) {
-  constexpr std::string_view digits = "0123456789abcdef";
-  std::string hex;
-  for (const char c : bytes) {
-    const auto byte = static_cast<unsigned char>(c);
-    hex += {digits[byte >> 4U], digits[byte & 15U]};
-  }
-  return hex;
-}
+std::string aws_hex(std::string_view bytes) { return boost::algorithm::hex_lower(std::string(bytes)); }
 
 using aws_parameters = std::vector<std::pair<std::string, std::string>>;
 
