@@ -18,7 +18,7 @@ def audit(*arguments):
 
 
 def records(*arguments):
-    return [json.loads(line) for line in audit('--json', *arguments).stdout.splitlines()]
+    return [json.loads(line) for line in audit('-o', 'json', *arguments).stdout.splitlines()]
 
 
 def lifecycle(directory):
@@ -55,7 +55,7 @@ class AuditFiles(unittest.TestCase):
             self.assertEqual(lifecycle(directory), ['Start', 'UncleanStop', 'Start', 'Stop', 'Start', 'Stop'])
             sequences = [one['metadata']['sequence'] for one in records(directory) if one['metadata']['log_name'] == 'activity']
             self.assertEqual(sequences, list(range(1, len(sequences) + 1)))
-            self.assertNotIn('secret', audit('--json', directory).stdout)
+            self.assertNotIn('secret', audit('-o', 'json', directory).stdout)
             found = audit('--topic', 'orders', '--since', 'yesterday', '--operation', 'fetch', broker.data)
             self.assertRegex(found.stdout, r'User:ANONYMOUS +127\.0\.0\.1 .* Fetch +topic:orders +success .* 0:0-4\n')
             for notice in 'The files cover the period', 'Unclean shutdown', 'Incomplete last line':

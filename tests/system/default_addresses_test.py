@@ -92,7 +92,7 @@ class RegistryDiscovery(unittest.TestCase):
         config.write_text(f'bootstrap.servers={SECOND}\n')
         delete = ('schema', 'delete', 'orders-value', '--yes')
         for command in (delete, ('schema', 'list'), ('produce', 'orders', '--value', 'avro', '--schema', 'latest'),
-                        ('consume', 'orders', '--until', 'end', '--value', 'avro')):
+                        ('consume', 'orders', '--until', 'end', '--value-format', 'registry')):
             self.assertRegex(self.jackdaw('-b', SECOND, *command, status=FAILED, stdin='1\n'), 'belongs to .*cluster.* --registry')
         self.assertIn('belongs to', self.jackdaw('--config', config, *delete, status=FAILED))
         second.kill()

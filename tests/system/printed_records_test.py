@@ -111,7 +111,7 @@ class PrintedRecords(unittest.TestCase):
                 self.check(self.printed('record', 'search', 'source', '--columns', 'value.id', *options))
                 self.check(self.printed('consume', 'source', '--until', 'end', *options))
         self.check(self.printed('consume', 'source', '--until', 'end'), 1)
-        self.check(self.printed('consume', 'source', '--until', 'end', '--value', 'avro'))
+        self.check(self.printed('consume', 'source', '--until', 'end', '--value-format', 'registry'))
         self.check(self.listed(max_bytes=64), len(self.source) - 5)
 
     def test_single_records_and_the_console_search(self):

@@ -63,7 +63,7 @@ class ProtobufImport(unittest.TestCase):
             self.succeeds(node, 'produce', topic, '--schema', 'latest', stdin=json.dumps(record).encode() + b'\n')
             cut_off = node.jackdaw('produce', topic, '--value-format', 'text', stdin=b'\0' + number.to_bytes(4, 'big') + b'\0\x08\n')
             self.assertIn(f'is not valid against schema {number}', cut_off.stderr.decode())
-            self.assertEqual(json.loads(self.succeeds(node, 'consume', topic, '--until', 'end', '--value', 'protobuf')), record)
+            self.assertEqual(json.loads(self.succeeds(node, 'consume', topic, '--until', 'end', '--value-format', 'registry')), record)
             self.assertEqual(node.register(f'{topic}-value', 'message A { double other = 1; }'), 409)
             self.assertEqual(node.register(f'{topic}-value', next_text), 200)
 

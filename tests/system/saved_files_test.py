@@ -52,7 +52,7 @@ class SavedFiles(unittest.TestCase):
         self.options = self.plain
         self.jackdaw('topic', 'create', 'typed')
         self.jackdaw('produce', 'typed', '--schema', self.save('a.avsc', '"string"\n'), self.save('values.jsonl', '"é"\n\n'))
-        self.assertEqual(self.jackdaw('consume', 'typed', '--until', 'end', '--value', 'avro'), '"é"\n')
+        self.assertEqual(self.jackdaw('consume', 'typed', '--until', 'end', '--value-format', 'registry'), '"é"\n')
 
     def test_records_and_their_schema_go_to_the_cluster_of_the_typed_file(self):
         self.options = self.plain
@@ -63,7 +63,7 @@ class SavedFiles(unittest.TestCase):
         done = subprocess.run([BIN / 'jackdaw', '--config', typed, 'produce', 't', '--schema', self.save('a.avsc', '"string"')],
                               input=b'"a"\n"\xe9"\n', capture_output=True, timeout=60, check=False, env={**os.environ, **exported})
         self.assertIn(b"line 2: invalid value: not valid UTF-8", done.stderr)
-        self.assertEqual(self.jackdaw('consume', 't', '--until', 'end', '--value', 'avro'), '"a"\n')
+        self.assertEqual(self.jackdaw('consume', 't', '--until', 'end', '--value-format', 'registry'), '"a"\n')
 
     def test_an_empty_latin_1_directory_does_not_hide_the_data(self):
         with Broker([f'log.dirs={self.folder}/thé']) as broker, broker.client() as client:

@@ -57,11 +57,11 @@ class Schemas(unittest.TestCase):
                               'json-schema')):
             self.jackdaw('schema', 'level', '--set', 'NONE')
             self.jackdaw('produce', self.name, '--value', word, '--schema', schema, text='{"id": 1}\n{"id": 2}\n')
-        self.assertEqual([json.loads(line) for line in self.consumed('--value', 'avro')[0].splitlines()],
+        self.assertEqual([json.loads(line) for line in self.consumed('--value-format', 'registry')[0].splitlines()],
                          [{'id': 1}, {'id': 2}] * 3)
         # Behind a zero and the schema's id, as serializers of other clients write them.
         first = json.loads(self.jackdaw('-o', 'json', 'schema', 'get', f'{self.name}-value', '1')[0])
-        record = json.loads(self.consumed('-o', 'json', '--value', 'avro', '-c', '1')[0])
+        record = json.loads(self.consumed('-o', 'json', '--value-format', 'registry', '-c', '1')[0])
         self.assertEqual((record['value'], record['value_schema_id']), ({'id': 1}, first['id']))
         raw = json.loads(self.consumed('-o', 'json', '-c', '1')[0])
         self.assertEqual(raw['value'].encode(), bytes([0]) + first['id'].to_bytes(4, 'big') + bytes([2]))
@@ -70,14 +70,14 @@ class Schemas(unittest.TestCase):
         self.jackdaw('topic', 'create', self.name)
         self.jackdaw('produce', self.name, '--schema', self.schema('b.avsc', ORDER), '-k', '|',
                      '--key-schema', self.schema('k.avsc', '"string"'), text='"a"|{"id": 7}\n')
-        self.assertEqual(self.consumed('--value', 'avro', '--key=avro')[0], '"a"\t{"id":7}\n')
+        self.assertEqual(self.consumed('--value-format', 'registry', '--key', '--key-format', 'registry')[0], '"a"\t{"id":7}\n')
 
     def test_a_line_that_does_not_fit_is_named_with_its_field(self):
         self.jackdaw('topic', 'create', self.name)
         said = self.jackdaw('produce', self.name, '--schema', self.schema('c.avsc', ORDER),
                             text='{"id": 1}\n{"id": "two"}\n', status=FAILED)[1]
         self.assertRegex(said, r'jackdaw: line 2: invalid value: .*\bid\b')
-        self.assertEqual(self.consumed('--value', 'avro')[0], '{"id":1}\n')
+        self.assertEqual(self.consumed('--value-format', 'registry')[0], '{"id":1}\n')
         said = self.jackdaw('produce', self.name, '--value', 'avro', status=USAGE)[1]
         self.assertIn('requires --schema', said)
 
@@ -86,10 +86,10 @@ class Schemas(unittest.TestCase):
         self.jackdaw('produce', self.name, text='plain\n')
         self.jackdaw('produce', self.name, '--schema', self.schema('d.avsc', ORDER), text='{"id": 1}\n')
         self.jackdaw('produce', self.name, '--value-format', 'text', text='text\n')
-        printed, said = self.consumed('--value', 'avro')
+        printed, said = self.consumed('--value-format', 'registry')
         self.assertEqual(printed, 'plain\n{"id":1}\ntext\n')
         self.assertEqual(said.count('has no schema ID'), 1, said)
-        self.jackdaw('consume', self.name, '--value', 'avro', registry='http://127.0.0.1:1', status=UNREACHABLE)
+        self.jackdaw('consume', self.name, '--value-format', 'registry', registry='http://127.0.0.1:1', status=UNREACHABLE)
 
     def test_import_takes_over_another_registry(self):
         other = self.start()[1]

@@ -89,10 +89,6 @@ void command::add_flag(std::string_view names, bool& value, std::string_view hel
   parsed_->add_flag(std::string(names), value, std::string(help));
 }
 
-void command::add_flag(std::string_view names, std::string& value, std::string_view help) const {
-  parsed_->add_flag(std::string(names), value, std::string(help));
-}
-
 command command::add_command(std::string_view name, std::string_view help) const {
   return command(*parsed_->add_subcommand(std::string(name), std::string(help)));
 }

@@ -52,8 +52,6 @@ class command {
   template <class T>
   option add_option(std::string_view names, T& value, std::string_view help) const;
   void add_flag(std::string_view names, bool& value, std::string_view help) const;
-  // A flag that may have a word behind an equals sign: --key=avro. Without one `value` becomes "true".
-  void add_flag(std::string_view names, std::string& value, std::string_view help) const;
   command add_command(std::string_view name, std::string_view help) const;
 
   // One of its commands must be named, too.

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
+#include <span>
 
 #include "cluster/health.hpp"
 #include "cluster/storage.hpp"
@@ -40,13 +41,34 @@ void add_globals(CLI::App& app, context& ctx) {
   app.add_option("--timeout", ctx.timeout, "Request timeout: 500ms, 10s, 1m")->capture_default_str();
 }
 
+struct removed_flag {
+  std::string_view command;
+  std::string_view flag;  // with "=VALUE" if only that form was removed
+  std::string_view replacement;
+
+  bool matches(std::string_view argument) const {
+    return argument == flag || argument.starts_with(std::string(flag.substr(0, flag.find('='))) + '=');
+  }
+};
+
+constexpr removed_flag removed_flags[] = {
+    {"jackdaw audit", "--json", "-o json"},
+    {"jackdaw consume", "--key=FORMAT", "--key --key-format registry"},
+    {"jackdaw consume", "--value", "--value-format registry"},
+};
+
 // What the parser says, about the verb that it got to, and where to read on.
-failure misuse(const CLI::App& app, const CLI::ParseError& e) {
+failure misuse(const CLI::App& app, const CLI::ParseError& e, std::span<char*> arguments) {
   const CLI::App* reached = &app;
   while (!reached->get_subcommands().empty()) reached = reached->get_subcommands().front();
   std::string command = reached->get_name();
   for (const CLI::App* up = reached->get_parent(); up != nullptr; up = up->get_parent())
     command = up->get_name() + ' ' + command;
+  for (const auto& removed : removed_flags) {
+    const auto is_removed = [&removed](const char* argument) { return removed.matches(argument); };
+    if (removed.command == command && std::ranges::any_of(arguments, is_removed))
+      return usage(std::string(removed.flag) + " was removed; use " + std::string(removed.replacement));
+  }
   std::string what = e.what();
   const bool is_noun = reached->get_require_subcommand_min() > 0;
   const auto unknown = app.remaining(true);
@@ -154,7 +176,7 @@ int run(int argc, char** argv, const build_info& build) {
   } catch (const CLI::Success& asked) {
     return app.exit(asked);  // --help, --version
   } catch (const CLI::ParseError& e) {
-    return fail_with(misuse(app, e));
+    return fail_with(misuse(app, e, std::span(argv, static_cast<std::size_t>(argc))));
   }
   choose_cluster(app, ctx);
   const auto done = attempt([&] { return ctx.verb(); });

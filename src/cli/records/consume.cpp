@@ -1,8 +1,6 @@
 // jackdaw consume: records to standard output.
 #include <unistd.h>
 
-#include <algorithm>
-
 #include "consuming.hpp"
 #include "format_options.hpp"
 #include "jackdaw/base/shell_words.hpp"
@@ -26,8 +24,7 @@ struct consume_options {
   bool from_beginning = false;
   std::uint64_t count = 0;
   std::string format;
-  std::string key;  // "true": as it is; else what the keys are
-  std::string value;
+  bool prints_key = false;
   std::string null_text;
   std::string idle;
   bool committed = false;
@@ -96,43 +93,19 @@ std::optional<position_spec> group_start(const consume_options& o) {
   return need(parse_position(o.from.empty() ? "beginning" : o.from, wall_clock_ms()));
 }
 
-bool has_registered_keys(const consume_options& o) { return !o.key.empty() && o.key != "true"; }
-
-std::unique_ptr<registered_reader> format_reader_for(context& ctx, const consume_options& o) {
+// Null if the records are printed unchanged.
+std::unique_ptr<registered_reader> reader_for(context& ctx, const consume_options& o) {
+  if (o.formats == format_options{}) return nullptr;
   auto formats = record_formats_of(o.formats);
   if (o.formats.style.empty()) formats.style = schema::json_style::raw;
-  if (formats.key == requested_format::automatic && o.formats.key.empty())
-    formats.key = has_registered_keys(o) ? requested_format::registry : requested_format::text;
-  if (formats.value == requested_format::automatic && o.formats.value.empty()) {
-    if (o.formats.style.empty()) formats.value = requested_format::text;
-    if (!o.value.empty()) formats.value = requested_format::registry;
-  }
+  if (formats.key == requested_format::automatic && o.formats.key.empty()) formats.key = requested_format::text;
+  if (formats.value == requested_format::automatic && o.formats.value.empty() && o.formats.style.empty())
+    formats.value = requested_format::text;
   const bool needs_registry = formats.key == requested_format::registry || formats.value == requested_format::registry;
   auto registry = needs_registry ? connect_registry(ctx) : connect_optional_registry(ctx);
   if (needs_registry) registry.get({.path = {"schemas", "types"}});
   formats.registry = &registry;
   return std::make_unique<registered_reader>(ctx, formats);
-}
-
-// Null: nothing is registered, or so nobody says.
-std::unique_ptr<registered_reader> reader_for(context& ctx, const consume_options& o) {
-  const bool reads_keys = has_registered_keys(o);
-  if (reads_keys && !is_registered_format(o.key))
-    throw usage("invalid key format; use --key, --key=avro, --key=protobuf or --key=json-schema");
-  if (o.formats != format_options{}) return format_reader_for(ctx, o);
-  if (!reads_keys && o.value.empty()) return std::unique_ptr<registered_reader>();
-  auto registry = connect_registry(ctx);
-  // Without it everything would be shown as it is, which isn't what was asked for.
-  registry.get({.path = {"schemas", "types"}});
-  return std::make_unique<registered_reader>(ctx, std::move(registry), reads_keys, !o.value.empty());
-}
-
-// `--key avro` makes a topic of the word.
-failure with_advice(failure why, const consume_options& o) {
-  const bool is_slip = why.status == exit_status::not_found && o.key == "true" && !o.value.empty() &&
-                       std::any_of(o.topics.begin(), o.topics.end(), is_registered_format);
-  if (is_slip) why.text += "; or did you mean --key=" + o.value + "?";
-  return why;
 }
 
 void consume_with_group(context& ctx, const consume_options& o, const record_format& format) {
@@ -152,7 +125,7 @@ std::string use_of(const consume_options& o) {
 void consume(context& ctx, const consume_options& o) {
   ctx.use = use_of(o);
   if (o.committed && o.uncommitted) throw usage("--committed and --uncommitted are mutually exclusive");
-  const std::string format = !o.format.empty() ? o.format : !o.key.empty() ? "%k\\t%v\\n" : "%v\\n";
+  const std::string format = !o.format.empty() ? o.format : o.prints_key ? "%k\\t%v\\n" : "%v\\n";
   auto parsed = need(record_format::parse(format, o.null_text));
   if (!o.group.name.empty()) return consume_with_group(ctx, o, parsed);
   auto plan = plan_for(o);
@@ -161,12 +134,11 @@ void consume(context& ctx, const consume_options& o) {
   net::fetcher_options fetching;
   fetching.is_read_committed = !o.uncommitted;
   net::client_fetcher fetcher(client, fetching);
-  const auto until = attempt([&] { return add_sources(client, plan, fetcher); });
-  if (!until) throw with_advice(until.error(), o);
+  const auto until = add_sources(client, plan, fetcher);
   const auto registered = reader_for(ctx, o);
   catch_interrupts();
   record_printer out(std::move(parsed), ctx.is_json(), registered.get());
-  return read(client, fetcher, *until, out, o, idle_ms);
+  return read(client, fetcher, until, out, o, idle_ms);
 }
 
 void declare(command verb, consume_options& o) {
@@ -182,16 +154,16 @@ void declare(command verb, consume_options& o) {
   verb.add_option("--idle", o.idle, "Exit after this long without records: 5s");
   verb.add_option("-F,--format", o.format,
                   "%t topic %p partition %o offset %k key %v value %h headers %T timestamp %D date, \\n");
-  verb.add_option("--value", o.value, "Decode values to JSON using the schema registry: avro, protobuf or json-schema")
-      .one_of({"avro", "protobuf", "json-schema", "registry"});
-  verb.add_flag("-k,--key", o.key, "Print the key and a tab before the value; --key=avro decodes it like --value");
+  verb.add_flag("-k,--key", o.prints_key, "Print the key and a tab before the value");
   verb.add_option("--null", o.null_text, "Text to print for a null key or value");
   declare_formats(verb, o.formats, "JSON style of decimals, dates and similar (default: raw)");
   declare_group(verb, o.group);
   verb.add_flag("--committed", o.committed,
                 "Use read_committed isolation: omit open and aborted transactions (default)");
   verb.add_flag("--uncommitted", o.uncommitted, "Include the records of open and aborted transactions");
-  verb.footer("With -o json, each line is a JSON object. Without --until, Ctrl-C exits with status 0.");
+  verb.footer(
+      "--value-format registry decodes Avro, Protobuf and JSON Schema values with the schema registry.\n"
+      "With -o json, each line is a JSON object. Without --until, Ctrl-C exits with status 0.");
 }
 
 }  // namespace

@@ -77,7 +77,7 @@ auto* deserializer_of(const client_settings& properties, const std::string& key)
   }
   throw usage(key + '=' + name +
               ": cannot load Java classes; Kafka's string and numeric deserializers are built in. For values with a "
-              "registered schema, use: jackdaw consume --value avro");
+              "registered schema, use: jackdaw consume --value-format registry");
 }
 
 void print_offset_value(protocol::json_printer& json, bytes_view bytes) {

@@ -20,33 +20,23 @@ bool is_registered_format(std::string_view word) noexcept {
 }
 
 registered_reader::registered_reader(context& ctx, const record_formats& formats)
-    : registered_reader(ctx, *formats.registry, true, true) {
-  format_decoder_ = std::make_unique<record_decoder>(ctx.client(), formats, cli_record_memory());
-}
+    : ctx_(ctx), decoder_(ctx.client(), formats, cli_record_memory()) {}
 
 std::optional<registered_json> registered_reader::read_part(protocol::record_part part, bytes_view bytes,
                                                             std::string_view topic, partition_id partition,
                                                             const protocol::record_view& record) {
-  decoded_value decoded;
-  if (format_decoder_) {
-    auto found = format_decoder_->decode(part, bytes, record.headers);
-    if (found.text)
-      return registered_json{std::move(*found.text), found.schema_id, !found.is_json,
-                             content_format_name(found.format)};
-    if (found.why_not.empty()) return std::nullopt;
-    // Sizes, IDs and details vary between records that fail for the same cause.
-    decoded.kind = found.why_not.substr(0, found.why_not.find_first_of(":0123456789"));
-    decoded.why = std::move(found.why_not);
-  } else {
-    decoded = decoder_.decode(part, bytes, record.headers);
-    if (decoded.json) return registered_json{std::move(*decoded.json), decoded.schema_id};
-  }
+  auto decoded = decoder_.decode(part, bytes, record.headers);
+  if (decoded.text)
+    return registered_json{std::move(*decoded.text), decoded.schema_id, !decoded.is_json,
+                           content_format_name(decoded.format)};
+  if (decoded.why_not.empty()) return std::nullopt;
   const std::string name(name_of(part));
-  const std::string kind = name + ' ' + decoded.kind;
+  // Sizes, IDs and details vary between records that fail for the same cause.
+  const std::string kind = name + ' ' + decoded.why_not.substr(0, decoded.why_not.find_first_of(":0123456789"));
   if (std::find(warned_kinds_.begin(), warned_kinds_.end(), kind) == warned_kinds_.end()) {
     warned_kinds_.push_back(kind);
     ctx_.note(std::string(topic) + ':' + std::to_string(partition.value()) + " offset " +
-              std::to_string(record.offset.value()) + ": the " + name + ' ' + decoded.why +
+              std::to_string(record.offset.value()) + ": the " + name + ' ' + decoded.why_not +
               "; printing this and similar records without decoding");
   }
   return std::nullopt;
@@ -56,8 +46,8 @@ registered_parts registered_reader::read(std::string_view topic, partition_id pa
                                          const protocol::record_view& record) {
   using enum protocol::record_part;
   registered_parts out;
-  if (reads_keys_ && record.key) out.key = read_part(key, *record.key, topic, partition, record);
-  if (reads_values_ && record.value) out.value = read_part(value, *record.value, topic, partition, record);
+  if (record.key) out.key = read_part(key, *record.key, topic, partition, record);
+  if (record.value) out.value = read_part(value, *record.value, topic, partition, record);
   return out;
 }
 

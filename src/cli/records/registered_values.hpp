@@ -13,14 +13,12 @@
 
 namespace jackdaw::cli {
 
-// The words of --value and --key that say that values are registered. What they are is said by their schemas.
+// The words of `produce --value` that say that values are registered.
 bool is_registered_format(std::string_view word) noexcept;
 
 // Turns what records hold into JSON for people. What can't be, stays as it is: a note says so once for each reason.
 class registered_reader {
  public:
-  registered_reader(context& ctx, registry_client registry, bool reads_keys, bool reads_values)
-      : ctx_(ctx), decoder_(std::move(registry)), reads_keys_(reads_keys), reads_values_(reads_values) {}
   // Reads keys and values in any format. `formats.registry` must be set.
   registered_reader(context& ctx, const record_formats& formats);
 
@@ -31,10 +29,7 @@ class registered_reader {
                                            partition_id partition, const protocol::record_view& record);
 
   context& ctx_;
-  registered_decoder decoder_;
-  bool reads_keys_;
-  bool reads_values_;
-  std::unique_ptr<record_decoder> format_decoder_;  // replaces `decoder_`
+  record_decoder decoder_;
   std::vector<std::string> warned_kinds_;
 };
 

@@ -23,7 +23,6 @@ struct audit_options {
   std::string operations;
   std::string since;
   std::string until;
-  bool is_json = false;
 };
 
 timestamp_ms parse_audit_time(const std::string& text, const std::string& flag) {
@@ -136,7 +135,7 @@ void search_audit_files(context& ctx, const audit_options& o) {
   if (!o.since.empty()) wanted.since = parse_audit_time(o.since, "--since");
   if (!o.until.empty()) wanted.until = parse_audit_time(o.until, "--until");
   if (wanted.since >= wanted.until) throw usage("Invalid period: --since must be before --until");
-  const bool is_json = o.is_json || ctx.is_json();
+  const bool is_json = ctx.is_json();
   audit::summary found;
   audit::annotations notes;
   audit::coverage covered(wanted, format_time);
@@ -171,8 +170,9 @@ void add_audit(command app, context& ctx) {
             .one_of({"success", "denied", "failed"});
         verb.add_option("--since", o.since, "Start of the period: yesterday, today, 2h or a time; days are in UTC");
         verb.add_option("--until", o.until, "End of the period, in the same formats");
-        verb.add_flag("--json", o.is_json, "Print the matching OCSF records, one per line, instead of a summary");
-        verb.footer("Standard error reports the period that the files cover, and any missing records.");
+        verb.footer(
+            "-o json prints the matching OCSF records, one per line, instead of a summary.\n"
+            "Standard error reports the period that the files cover, and any missing records.");
       },
       search_audit_files);
 }

@@ -41,6 +41,21 @@ TEST(app, misuse_is_status_2_and_one_line_that_says_where_to_read_on) {
             std::string::npos);
 }
 
+TEST(app, a_removed_flag_names_its_replacement) {
+  const auto error_of = [](std::vector<std::string> arguments) {
+    const auto seen = jackdaw(arguments);
+    EXPECT_EQ(seen.status, static_cast<int>(exit_status::usage)) << seen.err;
+    return seen.err;
+  };
+  EXPECT_EQ(error_of({"audit", ".", "--json"}), "jackdaw: --json was removed; use -o json\n");
+  EXPECT_EQ(error_of({"consume", "t", "--value", "avro"}),
+            "jackdaw: --value was removed; use --value-format registry\n");
+  EXPECT_EQ(error_of({"consume", "t", "--value=avro"}), error_of({"consume", "--value", "protobuf", "t"}));
+  EXPECT_EQ(error_of({"consume", "t", "--key=avro"}),
+            "jackdaw: --key=FORMAT was removed; use --key --key-format registry\n");
+  EXPECT_FALSE(error_of({"consume", "t", "--key", "--value-format", "xml"}).contains("was removed"));
+}
+
 TEST(app, a_reset_needs_one_target) {
   const auto said = [](std::vector<std::string> more) {
     std::vector<std::string> arguments{"group", "reset", "g"};

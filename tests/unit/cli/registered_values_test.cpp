@@ -18,6 +18,10 @@ class registered_values : public ::testing::Test {
   registered_values() { ctx_.registry = server_.url(); }
 
   registry_client client() const { return connect_registry(ctx_); }
+  registered_reader value_reader() {
+    const auto registry = client();
+    return {ctx_, record_formats{.value = requested_format::registry, .registry = &registry}};
+  }
   outcome<registered_writer> writer(const std::string& named, std::string_view format = "") const {
     auto registry = client();
     return attempt([&] { return registered_writer::make(registry, "orders-value", named, format); });
@@ -44,7 +48,7 @@ TEST_F(registered_values, json_comes_back_as_it_went_in) {
       {".avsc", R"({"type":"record","name":"Order","fields":[{"name":"id","type":"long"}]})"},
       {".proto", "syntax = \"proto3\"; message Order { int32 id = 1; }"},
       {".json", R"({"type":"object","properties":{"id":{"type":"integer"}}})"}};
-  registered_reader reader(ctx_, client(), false, true);
+  auto reader = value_reader();
   std::int32_t id = 0;
   for (const auto& [name, text] : schemas) {
     const auto path = file(name, text);
@@ -70,7 +74,7 @@ TEST_F(registered_values, the_schema_may_be_named_by_a_header) {
   for (std::size_t i = 0; i < guid.size(); i += guid[i] == '-' ? 1 : 2) {
     if (guid[i] != '-') named += static_cast<char>(std::stoi(guid.substr(i, 2), nullptr, 16));
   }
-  registered_reader reader(ctx_, client(), false, true);
+  auto reader = value_reader();
   const int before = server_.requests();
   for (const bool is_known : {true, true, false}) {
     if (!is_known) named.back() = static_cast<char>(named.back() + 1);
@@ -119,7 +123,7 @@ TEST_F(registered_values, others_stay_as_they_are_with_one_note_for_each_reason)
   cut_off.pop_back();
   const std::vector<std::byte> plain{std::byte{'a'}, std::byte{'b'}};
   const std::vector<std::byte> unknown{std::byte{0}, std::byte{0}, std::byte{0}, std::byte{0}, std::byte{9}};
-  registered_reader reader(ctx_, client(), false, true);
+  auto reader = value_reader();
   ::testing::internal::CaptureStderr();
   const int before = server_.requests();
   for (int i = 0; i < 3; ++i) {
