@@ -133,10 +133,12 @@ class RegistryDiscovery(unittest.TestCase):
         self.assertEqual(broker.stop(), 0)
         self.assertNotIn('Authorization failed', broker.output())
 
-    def test_a_port_that_is_published_as_the_default_one_is_found(self):
+    def test_only_the_reported_port_is_used(self):
         # As in a container: the CLI can reach neither the advertised address nor the port that the broker reports.
         self.node(SECOND, 'advertised.listeners=PLAINTEXT://127.0.0.1:1', registry='http://127.0.0.2:8085')
         self.forward(('127.0.0.1', 8081), ('127.0.0.2', 8085))
+        self.assertRegex(self.jackdaw('-b', SECOND, 'schema', 'list', status=3), r'cannot reach .*127\.0\.0\.1:8085.* --registry')
+        self.forward(('127.0.0.1', 8085), ('127.0.0.2', 8085))
         self.jackdaw('-b', SECOND, 'schema', 'register', 'orders-value', self.schema)
         self.assertEqual(get('http://127.0.0.2:8085/subjects'), ['orders-value'])
 

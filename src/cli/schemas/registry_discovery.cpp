@@ -95,89 +95,85 @@ std::string cluster_id_in(const registry_transport::response& response) {
   return clusters == nullptr ? std::string() : text_at(*clusters, "kafka-cluster");
 }
 
+// Prefers the broker that reported the port, and then a server that is known to be up.
+std::string registry_host(net::client& client, const net::endpoint& described) {
+  const auto& bootstrap = client.options().bootstrap;
+  if (std::ranges::count(bootstrap, described) != 0) return described.host;
+  for (const auto& broker : client.metadata().brokers()) {
+    if (std::ranges::count(bootstrap, broker.at) != 0) return broker.at.host;
+  }
+  return bootstrap.front().host;
+}
+
 class discovered_registry final : public registry_transport {
  public:
   discovered_registry(std::unique_ptr<context> cluster, bool is_cluster_specified, bool requires_tls,
                       registry_connector connector, std::chrono::milliseconds probe_timeout)
       : cluster_(std::move(cluster)),
         is_cluster_specified_(is_cluster_specified),
-        requires_tls_(requires_tls),
         connector_(std::move(connector)),
-        probe_timeout_(probe_timeout) {}
+        probe_timeout_(probe_timeout),
+        server_{.is_secure = requires_tls, .host = {}, .port = default_registry_port} {}
 
   discovered_registry(context& connected, bool requires_tls, registry_connector connector)
       : discovered_registry(nullptr, true, requires_tls, std::move(connector), std::chrono::seconds(1)) {
     connected_ = &connected;
   }
 
-  std::string url() const override { return selected_ ? selected_->url() : "the cluster's schema registry"; }
+  std::string url() const override { return registry_ ? registry_->url() : "the cluster's schema registry"; }
 
   response send(const registry_question& request) override {
     if (cluster_) query_cluster();
     if (connected_ != nullptr) query_connected_cluster(*std::exchange(connected_, nullptr));
-    auto untried = candidates_;
-    std::optional<failure> first_failure;
-    while (selected_ || select(untried, first_failure)) {
-      auto received = attempt([&] { return selected_->send(request); });
-      if (received) return std::move(*received);
-      if (!first_failure) first_failure = received.error();
-      selected_.reset();
-      may_be_absent_ = false;
-    }
-    if (may_be_absent_) throw failure(exit_status::not_found, "the cluster has no schema registry");
-    throw first_failure.value_or(usage(specify_registry));
+    if (!registry_) connect();
+    return registry_->send(request);
   }
 
  private:
-  enum class identity { verified, unknown };
+  enum class presence { unknown, absent, reported };
 
   void query_cluster() {
     const auto bootstrap = need(net::parse_endpoints(cluster_->bootstrap));
+    server_.host = bootstrap.front().host;
     const auto queried = attempt([this] { need(cluster_->client().refresh_metadata(std::vector<std::string>{})); });
-    std::vector<net::web_address> listeners;
     if (queried) {
-      if (auto described = identify_cluster(cluster_->client())) listeners = std::move(*described);
+      identify_cluster(cluster_->client());
     } else if (is_cluster_specified_) {
       broker_failure_ = queried.error().text;
       for (const auto& server : bootstrap) require_broker(':' + std::to_string(server.port));
     }
-    add_candidates(std::move(listeners), bootstrap);
     cluster_.reset();
   }
 
   void query_connected_cluster(context& ctx) {
     using std::chrono::milliseconds;
+    is_optional_ = true;
     const auto start = net::client::clock::now();
-    const auto listeners = identify_cluster(ctx.client());
-    may_be_absent_ = !listeners || listeners->empty();
-    if (listeners && listeners->empty()) return;
-    // A firewall can drop the packets for an unused port, so a guess gets only a few round trips.
+    identify_cluster(ctx.client());
+    // A firewall can drop the packets for an unused port, so the default port gets only a few round trips.
     const auto round_trip = std::chrono::ceil<milliseconds>(net::client::clock::now() - start);
-    if (!listeners) probe_timeout_ = std::clamp(10 * round_trip, milliseconds(200), probe_timeout_);
-    add_candidates(listeners.value_or(std::vector<net::web_address>()), ctx.client().options().bootstrap);
+    if (presence_ == presence::unknown) probe_timeout_ = std::clamp(10 * round_trip, milliseconds(200), probe_timeout_);
   }
 
-  // Returns the registry listeners of the bootstrap broker, or nothing if it cannot be described.
-  std::optional<std::vector<net::web_address>> identify_cluster(net::client& client) {
+  void identify_cluster(net::client& client) {
     const auto& metadata = client.metadata();
     cluster_id_ = metadata.cluster_id();
     broker_listeners broker;
     if (!metadata.brokers().empty()) broker.in_metadata = metadata.brokers().front().at;
     const auto described = attempt([&] { return describe_bootstrap_broker(client); });
-    if (described) broker = described->value_or(broker);
-    if (broker.in_metadata.port != 0) require_broker(registered_address(broker));
-    if (!described || !described->has_value()) return std::nullopt;
-    return std::move(broker.registries);
-  }
-
-  void add_candidates(std::vector<net::web_address> listeners, const std::vector<net::endpoint>& bootstrap) {
-    accepts_unidentified_ =
-        listeners.empty() || std::ranges::count(listeners, default_registry_port, &net::web_address::port) != 0;
-    // The broker may not report its listeners, and a container's port may be published as the default one.
-    listeners.push_back({.is_secure = requires_tls_, .host = {}, .port = default_registry_port});
-    for (const auto& listener : listeners) {
-      for (const auto& broker : bootstrap) add_candidate(listener, broker.host);
+    if (described && described->has_value()) {
+      broker = **described;
+      presence_ = broker.registries.empty() ? presence::absent : presence::reported;
     }
+    if (broker.in_metadata.port != 0) require_broker(registered_address(broker));
+    const auto is_usable = [this](const net::web_address& listener) {
+      return listener.is_secure || !server_.is_secure;
+    };
+    const auto listener = std::ranges::find_if(broker.registries, is_usable);
+    if (listener != broker.registries.end()) server_ = *listener;
+    accepts_unidentified_ = broker.registries.empty() ||
+                            std::ranges::count(broker.registries, default_registry_port, &net::web_address::port) != 0;
+    server_.host = registry_host(client, broker.in_metadata);
   }
 
   // Jackdaw's registry rejects the probe with status 421 if none of its brokers advertises one of these addresses.
@@ -185,37 +181,18 @@ class discovered_registry final : public registry_transport {
     if (!address.empty()) probe_.query.emplace_back("jackdaw_broker", address);
   }
 
-  void add_candidate(net::web_address server, const std::string& host) {
-    server.host = host;
-    const auto is_same = [&server](const auto& c) {
-      return c.host == server.host && c.port == server.port && c.is_secure == server.is_secure;
-    };
-    if ((server.is_secure || !requires_tls_) && std::ranges::none_of(candidates_, is_same))
-      candidates_.push_back(std::move(server));
-  }
-
-  // Selects the first verified registry, or else the first of unknown identity, and removes it from `untried`.
-  bool select(std::vector<net::web_address>& untried, std::optional<failure>& first_failure) {
-    std::optional<std::size_t> best;
-    for (std::size_t i = 0; i < untried.size(); ++i) {
-      if (best && untried[i].port == untried[*best].port) continue;
-      const auto found = attempt([&] { return identify(untried[i]); });
-      if (!found) {
-        if (!first_failure) first_failure = found.error();
-        continue;
-      }
-      if (!best || *found == identity::verified) best = i;
-      if (*found == identity::verified) break;
+  void connect() {
+    if (!is_optional_ || presence_ == presence::reported) {
+      check_identity();
+    } else if (presence_ == presence::absent || !attempt([this] { check_identity(); })) {
+      throw failure(exit_status::not_found, "the cluster has no schema registry");
     }
-    if (!best) return false;
-    selected_ = connector_(untried[*best], std::nullopt);
-    untried.erase(untried.begin() + static_cast<std::ptrdiff_t>(*best));
-    return true;
+    registry_ = connector_(server_, std::nullopt);
   }
 
   // Throws if the registry is unreachable or belongs to another cluster.
-  identity identify(const net::web_address& server) const {
-    const auto transport = connector_(server, probe_timeout_);
+  void check_identity() const {
+    const auto transport = connector_(server_, probe_timeout_);
     const auto received = transport->send(probe_);
     const auto reported = cluster_id_in(received);
     const auto mismatch = [&](const std::string& problem) {
@@ -226,27 +203,26 @@ class discovered_registry final : public registry_transport {
                                              : " may belong to another cluster, and the brokers cannot confirm it (" +
                                                    broker_failure_ + ')');
     }
-    if (cluster_id_.empty()) return identity::unknown;
-    if (reported == cluster_id_) return identity::verified;
+    if (cluster_id_.empty() || reported == cluster_id_) return;
     if (!reported.empty()) throw mismatch(" belongs to cluster " + reported + ", not to cluster " + cluster_id_);
-    if (received.status == 401) return identity::unknown;  // the command's own request reports that
-    if (accepts_unidentified_ && server.port == default_registry_port) return identity::unknown;
+    if (received.status == 401) return;  // the command's own request reports that
+    if (accepts_unidentified_ && server_.port == default_registry_port) return;
     throw mismatch(" reports no cluster ID (HTTP status " + std::to_string(received.status) + ')');
   }
 
   std::unique_ptr<context> cluster_;  // null after query_cluster has succeeded
   bool is_cluster_specified_;
-  bool requires_tls_;
   registry_connector connector_;
   std::chrono::milliseconds probe_timeout_;
-  context* connected_ = nullptr;       // replaces `cluster_` until the first request
-  bool may_be_absent_ = false;         // the registry is optional, and nothing shows that it exists
-  bool accepts_unidentified_ = false;  // some third-party registries report no cluster ID
-  std::string cluster_id_;             // empty if no broker responded
+  net::web_address server_;
+  context* connected_ = nullptr;  // replaces `cluster_` until the first request
+  bool is_optional_ = false;
+  bool accepts_unidentified_ = false;      // some third-party registries report no cluster ID
+  presence presence_ = presence::unknown;  // of a registry listener on the bootstrap broker
+  std::string cluster_id_;                 // empty if no broker responded
   std::string broker_failure_;
   registry_question probe_{.path = {"v1", "metadata", "id"}};
-  std::vector<net::web_address> candidates_;
-  std::unique_ptr<registry_transport> selected_;
+  std::unique_ptr<registry_transport> registry_;  // null until its identity has been checked
 };
 
 }  // namespace

@@ -1,4 +1,4 @@
-// Finds the schema registry of a cluster when the user has not specified one.
+// The default schema registry: one bootstrap host, on the port that its broker reports.
 #pragma once
 
 #include <functional>
