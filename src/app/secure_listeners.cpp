@@ -135,10 +135,10 @@ result<void> open_ways_to_others(const broker_config& config, const security::ja
   if (const auto l = listener_of_controllers(config)) {
     auto to = security_to(config, *l, "sasl.mechanism.controller.protocol", jaas, out.keys);
     if (!to) return to.error();
-    // A broker's own keys are good for controllers, too, if its settings have none for them. Keys for all listeners
-    // may be meant for clients only.
-    if (config.controller_listeners.empty() && to->tls != nullptr && out.to_brokers.tls != nullptr)
-      (has_trust_store(config, *l) ? to->tls_once_refused : to->tls) = out.to_brokers.tls;
+    // A broker's own keys are good for controllers, too, if its settings have none for them.
+    if (config.controller_listeners.empty() && to->tls != nullptr && out.to_brokers.tls != nullptr &&
+        !has_trust_store(config, *l))
+      to->tls = out.to_brokers.tls;
     out.to_controllers = std::move(*to);
     if (config.controllers_tls == "accepted") out.to_controllers.tls = nullptr;
   }

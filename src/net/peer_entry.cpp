@@ -44,7 +44,6 @@ result<peer_security> security_at(const peer_options& own, const broker::peer_ad
     return no_way_in(
         "the peer requires TLS, but this node has no trusted certificate authority (CA): set ssl.truststore.location, "
         "and ssl.keystore.location if brokers require client certificates");
-  if (was_refused && how.tls_once_refused != nullptr) how.tls = how.tls_once_refused;
   if (!has_encryption) how.tls = nullptr;
   if (!has_login) {
     how.mechanism.clear();

@@ -88,8 +88,6 @@ struct peer_security {
   // For the log: the settings with the mechanism, and with the name and the password.
   std::string mechanism_setting;
   std::string login_setting;
-  // Tried when the other node's certificate was refused by `tls`; null: nothing else is.
-  std::shared_ptr<const tls_context> tls_once_refused = {};
   std::shared_ptr<security::gss_initiator> kerberos = {};  // for GSSAPI; `user` is then its principal
 };
 
