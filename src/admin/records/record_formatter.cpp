@@ -185,7 +185,7 @@ std::optional<decoded_value> record_formatter::decode(protocol::record_part part
   if (client_.has_expired()) return decoded_value{.why = "was not decoded, because the request timed out"};
   const bool needs_lookup = use && !decoder_.is_cached(use->schema);
   auto& failed = failed_lookups_[static_cast<std::size_t>(part)];
-  if (needs_lookup && failed == failed_lookups_max)
+  if (needs_lookup && wanted == requested_format::automatic && failed >= failed_lookups_max)
     return decoded_value{.why = "was not decoded, because too many other schema IDs could not be resolved"};
   if (needs_lookup && memory_.held(record_memory::schemas) > kept_schema_bytes_ + memory_.capacity() / 4) {
     decoder_.clear_cache();
