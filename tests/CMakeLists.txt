@@ -9,18 +9,6 @@ else()
   add_library(jackdaw_test_support INTERFACE)
 endif()
 
-# What older releases read of the metadata log.
-set(formats ${CMAKE_BINARY_DIR}/generated/older_formats)
-file(MAKE_DIRECTORY ${formats})
-add_custom_command(OUTPUT ${formats}/metadata_0.pb.cc ${formats}/metadata_0.pb.h
-  COMMAND protobuf::protoc --cpp_out=${formats} -I${CMAKE_CURRENT_SOURCE_DIR}/support/formats metadata_0.proto
-  DEPENDS support/formats/metadata_0.proto)
-add_library(jackdaw_older_formats STATIC support/formats/older_readers.cpp ${formats}/metadata_0.pb.cc)
-set_source_files_properties(${formats}/metadata_0.pb.cc PROPERTIES COMPILE_OPTIONS "-w")
-target_compile_options(jackdaw_older_formats PRIVATE -O0)
-target_include_directories(jackdaw_older_formats PUBLIC ${CMAKE_CURRENT_SOURCE_DIR} PRIVATE ${formats})
-target_link_libraries(jackdaw_older_formats PUBLIC jackdaw_base PRIVATE protobuf::libprotobuf jackdaw_options)
-
 find_package(GTest REQUIRED)
 find_path(RAPIDCHECK_INCLUDE rapidcheck.h REQUIRED)
 find_library(RAPIDCHECK_LIBRARY rapidcheck REQUIRED)
@@ -49,7 +37,6 @@ endforeach()
 set_source_files_properties(unit/net/client_test.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 target_link_libraries(unit_net PRIVATE jackdaw_net_client)
 target_link_libraries(unit_app PRIVATE jackdaw_net_client)
-target_link_libraries(unit_controller PRIVATE jackdaw_older_formats)
 target_link_libraries(unit_cli PRIVATE jackdaw_http jackdaw_registry)  # a registry to ask
 
 # `./dev test --quick` runs the tests with this label, here and in golden and system. Compiling them takes most of its time.

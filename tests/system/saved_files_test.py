@@ -73,11 +73,15 @@ class SavedFiles(unittest.TestCase):
         with Broker([f'log.dirs={self.folder}/thé']) as broker, broker.client() as client:
             self.assertIn('kept', client.metadata(None)[1])
 
-    def test_a_data_directory_with_a_name_in_latin_1_is_found(self):
+    def test_a_data_directory_with_a_name_in_latin_1_must_be_renamed(self):
         in_latin_1 = self.folder / os.fsdecode(b'caf\xe9')
         with Broker([f'log.dirs={in_latin_1}']) as broker, broker.client() as client:
             client.create_topic('kept', 1)
             broker.stop()
+        refused = Broker([f'log.dirs={self.folder}/café'])
+        self.addCleanup(refused.__exit__)
+        self.assertIn(rf'found={self.folder}/caf\xe9 ', refused.refusal()[1])
+        in_latin_1.rename(self.folder / 'café')
         with Broker([f'log.dirs={self.folder}/café']) as broker, broker.client() as client:
             self.assertIn('kept', client.metadata(None)[1])
 
