@@ -331,6 +331,9 @@ class filter_parser {
 };
 
 std::string strimzi_warning(const filter_parser& parser) {
+  if (!parser.strimzi_quirk().empty())
+    return "Strimzi " + std::string(parser.strimzi_quirk()) +
+           ", so this filter is evaluated as written, with the rules of jackdaw.console.oidc.claim.check";
   const std::string path(parser.bare_path());
   if (path.empty()) return {};
   return "as in Strimzi, " + path + " alone also accepts false and null: write " + path +
@@ -346,9 +349,10 @@ result<claim_filter> claim_filter::parse(std::string_view text, dialect rules, a
   auto test = parser.disjunction(0);
   if (test && parser.unread() == 0) {
     if (rules == dialect::strict) return claim_filter(text, std::move(test), {});
-    // Strimzi's result would be the opposite of the text, or a constant.
+    // Strimzi's result would be the opposite of the text, or a constant. Rejecting the filter would be less safe,
+    // because its rewritten form follows Strimzi's more lenient rules.
     if (!parser.strimzi_quirk().empty())
-      return fail(errc::invalid_argument, "ambiguous filter: Strimzi " + std::string(parser.strimzi_quirk()));
+      test = claim_filtering::filter_parser(text, dialect::strict, absent).disjunction(0);
     return claim_filter(text, std::move(test), claim_filtering::strimzi_warning(parser));
   }
   return fail(errc::invalid_argument,

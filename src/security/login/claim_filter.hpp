@@ -26,7 +26,7 @@ class claim_filter {
   };
   enum class absent_claim : std::uint8_t { is_null, is_unknown };
 
-  // Fails for all syntax that is not implemented, and for forms that Strimzi does not evaluate as written.
+  // Fails for all syntax that is not implemented. A filter that Strimzi does not evaluate as written is strict.
   static result<claim_filter> parse(std::string_view text, dialect rules = dialect::strimzi,
                                     absent_claim absent = absent_claim::is_null);
   const std::string& text() const noexcept { return text_; }
