@@ -58,6 +58,16 @@ std::set<std::string> candidate_directories(const config_input& input, const giv
   return candidates;
 }
 
+// A node that has run under today's rules has left its directory by choice, unless an ignored variable still names it.
+bool was_left_by_choice(const std::string& directory, const config_input& input, const given_settings& given) {
+  const auto names_it = [&directory](const config_setting& variable) {
+    const auto items = config_text::split(variable.value, ',');
+    return std::ranges::any_of(items, [&directory](auto item) { return config_text::trim(item) == directory; });
+  };
+  return !is_missing(directory + image_rules_file, input.read_file) &&
+         std::ranges::none_of(given.ignored_variables, names_it);
+}
+
 // Whether Jackdaw has run on these directories, but never under the image's configuration rules.
 bool has_unmarked_data(const config_list& directories, read_file_function read_file) {
   const auto contains = [&](const char* file) {
@@ -78,17 +88,23 @@ void check_unused_directories(settings& to, const config_input& input, const giv
                               const broker_config& config) {
   const auto configured = configured_directories(config);
   const auto is_new = [&input](const std::string& d) { return is_missing(d + "/meta.properties", input.read_file); };
-  if (input.read_file == nullptr || std::ranges::none_of(configured, is_new)) return;
+  if (input.read_file == nullptr) return;
+  const auto has_metadata_log = [&input](const std::string& d) {
+    return !is_missing(d + "/__cluster_metadata-0/quorum-state", input.read_file);
+  };
+  const auto identity_of = [&input](const std::string& d) { return directory_identity(d, input.read_file); };
+  const auto first_new = std::ranges::find_if(configured, is_new);
   std::set<std::string> seen{std::string()};  // identities, because a directory can have several paths
-  for (const auto& directory : configured) seen.insert(directory_identity(directory, input.read_file));
   for (const auto& directory : candidate_directories(input, given)) {
-    const auto identity = directory_identity(directory, input.read_file);
+    const auto identity = identity_of(directory);
     const bool is_kafkas = identity.starts_with('#');
-    // A node that has run under today's rules can only have left its directory because the operator chose another.
-    if (is_kafkas || !seen.insert(identity).second || !is_missing(directory + image_rules_file, input.read_file))
-      continue;
+    if (is_kafkas || seen.contains(identity) || was_left_by_choice(directory, input, given)) continue;
+    const auto copy = std::ranges::find(configured, identity, identity_of);
+    const bool is_copied = copy != configured.end();
+    if (is_copied ? has_metadata_log(*copy) || !has_metadata_log(directory) : first_new == configured.end()) continue;
+    seen.insert(identity);
     to.problem("Data found in an unused log directory: the node would start without it (unused=" + directory +
-               " configured=" + *std::ranges::find_if(configured, is_new) +
+               " configured=" + (is_copied ? *copy : *first_new) +
                "). Move the data to the configured directory, or configure the unused one. To start without that "
                "data, delete its meta.properties");
   }

@@ -37,6 +37,21 @@ TEST_F(config_existing_data, accepts_a_node_that_has_run_in_the_configured_direc
   EXPECT_EQ(problems(with_file("log.dirs=${env:DATA},/empty")), "") << "two paths of one directory";
 }
 
+TEST_F(config_existing_data, a_copy_without_the_metadata_log_fails_startup) {
+  files = {{"${env:DATA}/meta.properties", "a"},
+           {"/new/meta.properties", "a"},
+           {"${env:DATA}/__cluster_metadata-0/quorum-state", "q"}};
+  EXPECT_THAT(problems(with_file("log.dirs=${env:DATA}")), HasSubstr("unused=${env:DATA} configured=/new"));
+}
+
+TEST_F(config_existing_data, a_new_file_does_not_hide_the_directory_of_a_variable) {
+  files = {{"/one/meta.properties", "a"},
+           {std::string("/one") + image_rules_file, ""},
+           {"/bitnami/kafka/config/server.properties", "log.dirs=/two"}};
+  set({{"JACKDAW_CONTAINER", "1"}, {"KAFKA_LOG_DIRS", "/one"}});
+  EXPECT_THAT(problems(in), HasSubstr("unused=/one configured=/two"));
+}
+
 TEST_F(config_existing_data, nodes_on_a_host_can_override_the_directory_of_a_shared_file) {
   files = {{"/first/meta.properties", "a"}};
   in.overrides = {"log.dirs=/second"};
