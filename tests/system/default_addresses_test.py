@@ -133,6 +133,11 @@ class RegistryDiscovery(unittest.TestCase):
         self.assertEqual(broker.stop(), 0)
         self.assertNotIn('Authorization failed', broker.output())
 
+    def test_a_bootstrap_server_that_is_down_is_skipped(self):
+        port = SECOND.split(':')[1]
+        self.node(SECOND, f'advertised.listeners=PLAINTEXT://localhost:{port}')
+        self.assertIn('http://127.0.0.1:8081 has no schemas', self.jackdaw('-b', f'127.0.0.2:{port},127.0.0.1:{port}', 'schema', 'list'))
+
     def test_only_the_reported_port_is_used(self):
         # As in a container: the CLI can reach neither the advertised address nor the port that the broker reports.
         self.node(SECOND, 'advertised.listeners=PLAINTEXT://127.0.0.1:1', registry='http://127.0.0.2:8085')

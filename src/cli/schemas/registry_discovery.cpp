@@ -102,7 +102,13 @@ std::string registry_host(net::client& client, const net::endpoint& described) {
   for (const auto& broker : client.metadata().brokers()) {
     if (std::ranges::count(bootstrap, broker.at) != 0) return broker.at.host;
   }
-  return bootstrap.front().host;
+  // The bootstrap servers are aliases, so Metadata does not show which of them are up.
+  const auto is_up = [&client](const net::endpoint& server) {
+    auto options = client.options();
+    options.bootstrap = {server};
+    return net::client(std::move(options)).refresh_metadata(std::vector<std::string>{}).has_value();
+  };
+  return std::find_if(bootstrap.begin(), std::prev(bootstrap.end()), is_up)->host;
 }
 
 class discovered_registry final : public registry_transport {
