@@ -11,7 +11,8 @@ import urllib.error
 import urllib.request
 
 from broker import Broker, free_port
-from console import Api, wait_until
+from console import Api
+from waiting import wait_until
 
 
 def base64url(data):

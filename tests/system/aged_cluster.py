@@ -38,10 +38,10 @@ import tiered
 from aged_history import COMPACTED, COUNTER, SMALL_SEGMENTS, STABLE
 from aged_topic import DAY_MS, Producer, Topic, describe_producers
 from broker import Broker
+from imported_site import Imported
 from migration import KafkaCluster
-from migration_aged_test import Imported
 from three_nodes import NODES
-from tiered import wait_for
+from waiting import wait_for
 
 
 class Size(NamedTuple):

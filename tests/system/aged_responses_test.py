@@ -12,7 +12,7 @@ import aged_batches
 import aged_checks
 import inventory
 from aged_cluster import EMPTY_TAILS, SMALL, AgedCluster
-from tiered import wait_for
+from waiting import wait_for
 
 SEED = int(os.environ.get('AGED_SEED', '1'))
 KAFKA_GO, KAFKAJS, JAVA = 10, 11, 17   # their Fetch versions; reading from followers requires 11

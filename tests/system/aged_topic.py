@@ -12,7 +12,7 @@ import kafka
 from aged_batches import ProducerState, Record
 from aged_model import Model, Transaction
 from links import TIMEOUT_S, Site, now_ms
-from tiered import wait_for
+from waiting import wait_for
 
 DAY_MS = 86_400_000
 Entry = tuple[bytes | None, bytes | None]   # key and value

@@ -8,7 +8,8 @@ import urllib.request
 import api
 import kafka
 from broker import BIN, Broker, free_port
-from console import Consoles, wait_until
+from console import Consoles
+from waiting import wait_until
 
 ENABLED = 'jackdaw.audit.enable=true'
 

@@ -8,8 +8,9 @@ import api
 import audit_records
 import kafka
 from api import codec
-from audit_sources_test import CONTENT, PASSWORDS, SETTINGS, advertised, connect, operation_of, produce, sample
-from console import Consoles, wait_until
+from audit_requests import CONTENT, PASSWORDS, SETTINGS, advertised, connect, operation_of, produce, sample
+from console import Consoles
+from waiting import wait_until
 
 # An operator's principal, which no node uses, on the controller listener.
 OPERATOR = ['listener.name.controller.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required '

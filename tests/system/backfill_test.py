@@ -4,8 +4,9 @@ import json
 import unittest
 
 from links import LinkTest, now_ms, numbers
-from tiered import EARLIEST, EARLIEST_LOCAL, HOUR, LATEST, SETTINGS, TieredCluster, TieredTopic, wait_for
-from tiered_restore_test import SNAPSHOTS, jackdaw
+from restores import SNAPSHOTS, jackdaw
+from tiered import EARLIEST, EARLIEST_LOCAL, HOUR, LATEST, SETTINGS, TieredCluster, TieredTopic
+from waiting import wait_for
 
 LOCAL = {'remote_storage_enable': 'false', 'local_retention_ms': -2, 'retention_ms': HOUR}
 

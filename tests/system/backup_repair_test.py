@@ -8,10 +8,11 @@ import time
 import unittest
 
 import kafka
+from backups import LOCAL, backed_up, fetch_committed, write_transaction
 from broker import Broker
-from tiered import EARLIEST, HOUR, LATEST, SETTINGS, TieredCluster, wait_for
-from tiered_backup_test import LOCAL, backed_up, fetch_committed, write_transaction
-from tiered_restore_test import jackdaw
+from restores import jackdaw
+from tiered import EARLIEST, HOUR, LATEST, SETTINGS, TieredCluster
+from waiting import wait_for
 
 FREQUENT_BACKUPS = ('jackdaw.remote.storage.snapshot.interval.ms=200', f'jackdaw.remote.storage.orphan.grace.ms={HOUR}')
 

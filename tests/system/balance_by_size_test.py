@@ -8,7 +8,7 @@ import tempfile
 import unittest
 
 from broker import BIN, Broker
-from self_healing_test import wait_for
+from healing_waits import wait_for
 from small_disks import SmallDisks
 from three_nodes import NODES, Jackdaws
 

@@ -14,7 +14,7 @@ import unittest
 from broker import BIN, Broker, free_port
 from mock_s3 import MockS3
 from three_nodes import Jackdaws
-from tiered import wait_for
+from waiting import wait_for
 
 MARK = 'PLANTED'
 PLAIN = 'org.apache.kafka.common.security.plain.PlainLoginModule required'

@@ -8,10 +8,10 @@ import unittest
 import kafka
 import preload
 from broker import BIN
-from link_retention_test import COMPACTED, EAGER, compact_away, put, reassign, set_config, table
+from compaction import COMPACTED, EAGER, compact_away, put, reassign, set_config, table
 from links import Producer, ThreeNodes
 from three_nodes import Jackdaws
-from tiered import wait_for
+from waiting import wait_for
 
 SETTINGS = ('replica.lag.time.max.ms=600', 'replica.fetch.max.bytes=10000', 'log.cleaner.backoff.ms=50')
 CONFIGS = (('cleanup.policy', 'compact'), ('delete.retention.ms', '100'), ('segment.ms', '100'),

@@ -2,9 +2,9 @@
 """A replica that copied a compacted log knows where each leader epoch starts."""
 import unittest
 
-from link_retention_test import COMPACTED, EAGER, is_compacted_away, put, put_into_new_segment, reassign, table
+from compaction import COMPACTED, EAGER, is_compacted_away, put, put_into_new_segment, reassign, table
 from links import ThreeNodes
-from tiered import wait_for
+from waiting import wait_for
 
 
 class CompactedEpochs(unittest.TestCase):

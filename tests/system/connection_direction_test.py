@@ -9,7 +9,7 @@ import unittest
 
 import kafka
 from broker import free_port
-from node_protocols_test import CLUSTER_ID, Nodes, make_keys
+from secured_nodes import CLUSTER_ID, Nodes, make_keys
 
 SASL_HANDSHAKE, SASL_AUTHENTICATE, SASL_AUTHENTICATION_FAILED = 17, 36, 58
 

@@ -16,12 +16,12 @@ import json
 import signal
 import subprocess
 import sys
-import time
 import urllib.parse
 
 import kafka
 from broker import BIN, Broker, free_port
 from three_nodes import CLUSTER_ID
+from waiting import wait_until
 
 USERS = {'admin': 'admin-secret', 'alice': 'alice-secret'}   # admin is a super user; alice has no ACLs
 MECHANISM = 'SCRAM-SHA-256'
@@ -34,15 +34,6 @@ PLAIN_CLIENT = {'security.protocol': 'SASL_PLAINTEXT', 'sasl.mechanism': 'PLAIN'
 OTHER_CLUSTER_ID = 'jackdaw.cluster.id=c3RhbmRieS1jbHVzdGVyIQ'
 
 Response = collections.namedtuple('Response', 'status headers body')   # a JSON body is parsed
-
-
-def wait_until(condition, what='the condition', timeout_s=60):
-    """Returns the first true result."""
-    deadline = time.monotonic() + timeout_s
-    while not (result := condition()):
-        assert time.monotonic() < deadline, f'Timed out waiting for {what}'
-        time.sleep(0.02)
-    return result
 
 
 def basic(user, password):

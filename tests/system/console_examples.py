@@ -1,5 +1,5 @@
 """The objects that the examples in the console's OpenAPI document refer to."""
-from console import wait_until
+from waiting import wait_until
 
 RECORD_VALUE = 'confidential'
 

@@ -6,7 +6,8 @@ import io
 import json
 import unittest
 
-from console import Consoles, wait_until
+from console import Consoles
+from waiting import wait_until
 
 INVOICE = {'type': 'record', 'name': 'Invoice', 'fields': [{'name': 'id', 'type': 'int'}]}
 

@@ -4,8 +4,9 @@ import json
 import struct
 import unittest
 
-from console import Consoles, wait_until
+from console import Consoles
 from console_examples import create_topic_on
+from waiting import wait_until
 
 INVOICE = json.dumps({'type': 'record', 'name': 'Invoice', 'fields': [{'name': 'id', 'type': 'int'}]})
 SHOP = 'syntax = "proto3"; package shop; message Customer { string id = 1; } message Order { int64 cents = 1; string id = 2; }'

@@ -6,7 +6,8 @@ import unittest
 import api
 import hanging
 import rdkafka
-from console import PLAIN_BROKER, PLAIN_CLIENT, Consoles, wait_until
+from console import PLAIN_BROKER, PLAIN_CLIENT, Consoles
+from waiting import wait_until
 
 
 def columns(rows, *names):

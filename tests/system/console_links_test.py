@@ -5,8 +5,9 @@ import re
 import subprocess
 import unittest
 
-from console import OTHER_CLUSTER_ID, USERS, Api, Consoles, wait_until
-from metrics_test import promised_values
+from console import OTHER_CLUSTER_ID, USERS, Api, Consoles
+from documented_metrics import promised_values
+from waiting import wait_until
 
 
 class Links(unittest.TestCase):

@@ -5,7 +5,8 @@ import unittest
 from concurrent.futures import ThreadPoolExecutor
 
 import api as kafka_api
-from console import Consoles, wait_until
+from console import Consoles
+from waiting import wait_until
 
 
 def findings(overview):

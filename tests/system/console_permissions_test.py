@@ -3,7 +3,8 @@
 import unittest
 
 import audit_records
-from console import Consoles, wait_until
+from console import Consoles
+from waiting import wait_until
 
 CLUSTER = ('CLUSTER', 'kafka-cluster')
 

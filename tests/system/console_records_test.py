@@ -8,7 +8,8 @@ import unittest
 
 import kafka
 from api import Connection, patiently
-from console import Api, Consoles, wait_until
+from console import Api, Consoles
+from waiting import wait_until
 
 BIG = 9007199254740993   # a double cannot hold it
 

@@ -3,7 +3,8 @@
 import unittest
 import zlib
 
-from console import Consoles, wait_until
+from console import Consoles
+from waiting import wait_until
 
 
 def letter(topic):

@@ -12,10 +12,11 @@ import unittest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / 'build/tools/python'))   # See requirements.txt.
 
-from console import Consoles, wait_until
+from console import Consoles
 from console_examples import create_topic_on
 from random_avro import RandomAvro
 from random_protobuf import RandomProtobuf
+from waiting import wait_until
 
 FIRST_SEED = int(os.environ.get('JACKDAW_ROUND_TRIP_SEED', '1'))
 SEEDS = range(FIRST_SEED, FIRST_SEED + int(os.environ.get('JACKDAW_ROUND_TRIP_SCHEMAS', '25')))

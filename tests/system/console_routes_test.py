@@ -9,8 +9,9 @@ import api
 import audit_records
 import hanging
 import rdkafka
-from console import OTHER_CLUSTER_ID, PLAIN_BROKER, PLAIN_CLIENT, USERS, Consoles, wait_until
+from console import OTHER_CLUSTER_ID, PLAIN_BROKER, PLAIN_CLIENT, USERS, Consoles
 from console_examples import RECORD_VALUE, commit_example_offset, create_examples, create_topic_on, set_replicas
+from waiting import wait_until
 
 PUBLIC = {'getSession', 'signIn', 'signOut', 'startOidcSignIn', 'finishOidcSignIn'}
 # These respond to a user without permissions, with only what Kafka's APIs show that user.

@@ -4,7 +4,8 @@ import json
 import time
 import unittest
 
-from console import Api, Consoles, wait_until
+from console import Api, Consoles
+from waiting import wait_until
 
 
 def condition(field, operator, value='', **more):

@@ -1,7 +1,8 @@
 """The admin API for SCRAM users, ACLs and quotas."""
 import unittest
 
-from console import Consoles, wait_until
+from console import Consoles
+from waiting import wait_until
 
 
 def grant(principal, operation, kind='CLUSTER', name='kafka-cluster', pattern='LITERAL', **more):

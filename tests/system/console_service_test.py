@@ -10,8 +10,9 @@ import unittest
 
 import api
 from broker import Broker, free_port
-from console import MECHANISM, USERS, Api, Consoles, wait_until
+from console import MECHANISM, USERS, Api, Consoles
 from scram import authenticate_with_scram
+from waiting import wait_until
 
 
 class Listener(unittest.TestCase):

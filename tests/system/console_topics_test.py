@@ -5,7 +5,8 @@ import re
 import unittest
 
 import api
-from console import Consoles, wait_until
+from console import Consoles
+from waiting import wait_until
 
 
 class RackedConsoles(Consoles):

@@ -5,9 +5,10 @@ import unittest
 from concurrent.futures import ThreadPoolExecutor
 
 from broker import free_port
-from console import Api, wait_until
+from console import Api
 from console_examples import create_topic_on
 from three_nodes import APART, Jackdaws
+from waiting import wait_until
 
 
 class DedicatedControllers(unittest.TestCase):

@@ -12,8 +12,8 @@ import tempfile
 import unittest
 
 from broker import free_port
-from console import wait_until
 from three_nodes import CONTROLLERS_FROM, NODES, Jackdaws
+from waiting import wait_until
 
 KEYSTORE, TRUSTSTORE = (f'listener.name.controller.ssl.{store}.location' for store in ('keystore', 'truststore'))
 API_VERSIONS = struct.pack('>hhih', 18, 0, 1, -1)

@@ -5,9 +5,10 @@ import subprocess
 import unittest
 
 import kafka
+from backups import LOCAL, backed_up
 from broker import BIN
-from tiered import HOUR, LATEST_TIERED, TieredCluster, wait_for
-from tiered_backup_test import LOCAL, backed_up
+from tiered import HOUR, LATEST_TIERED, TieredCluster
+from waiting import wait_for
 
 
 class CorruptRecords(unittest.TestCase):

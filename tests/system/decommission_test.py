@@ -7,7 +7,7 @@ import time
 import unittest
 
 from broker import BIN, Broker, free_port
-from node_failures import TOPIC, Clients
+from checked_clients import TOPIC, Clients
 from three_nodes import CLUSTER_ID, NODES, Jackdaws
 
 OK, FAILED, USAGE, NOT_FOUND = 0, 1, 2, 4

@@ -10,10 +10,11 @@ import unittest
 
 import kafka
 from broker import BIN, Broker
-from disk_trouble_test import wait_until
+from disk_waits import wait_until
 from small_disks import SmallDisks
 from three_nodes import NODES, Jackdaws
-from tiered import HOUR, LATEST_TIERED, TieredCluster, wait_for
+from tiered import HOUR, LATEST_TIERED, TieredCluster
+from waiting import wait_for
 
 FREQUENT_CHECKS = ('log.retention.check.interval.ms=200', 'log.initial.task.delay.ms=0')
 EARLIEST = -2

@@ -6,7 +6,7 @@ import socket
 import unittest
 
 from broker import ROOT, free_port
-from dev_command_test import JACKDAW, Case, http_get
+from dev_case import JACKDAW, Case, http_get
 
 AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 

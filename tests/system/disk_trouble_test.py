@@ -10,6 +10,7 @@ import unittest
 
 import kafka
 from broker import Broker
+from disk_waits import wait_until
 from small_disks import SmallDisks
 
 STORAGE_ERROR = 56
@@ -33,15 +34,6 @@ def produce_until_it_fails(client, topic, first=0, most=400):
             assert error == STORAGE_ERROR, error
             return number
     raise AssertionError(f'{most} records were taken')
-
-
-def wait_until(condition, seconds=30):
-    end = time.monotonic() + seconds
-    while not condition():
-        if time.monotonic() > end:
-            return False
-        time.sleep(0.05)
-    return True
 
 
 def holds(client, topic, count):

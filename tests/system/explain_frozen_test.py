@@ -9,9 +9,9 @@ import unittest
 
 import kafka
 from broker import BIN, free_port
-from http_test import get
+from http_endpoints import get
 from three_nodes import NODES, Jackdaws
-from tiered import wait_for
+from waiting import wait_for
 
 # Far below the request timeout of 30 seconds, which the command must not wait for.
 EXPLAIN_LIMIT_S = 10

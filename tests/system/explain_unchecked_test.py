@@ -9,7 +9,7 @@ import unittest
 
 from broker import free_port
 from links import OneNode, ThreeNodes
-from tiered import wait_for
+from waiting import wait_for
 
 AUTHORIZER = 'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 

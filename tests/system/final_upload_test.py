@@ -4,10 +4,10 @@ import json
 import unittest
 
 import api
-from tiered import EARLIEST, HOUR, LATEST_TIERED, SEGMENT, TieredCluster, TieredTopic, wait_for
-from tiered_restore_consistent_test import Application, advance, committed_records
-from tiered_restore_test import SNAPSHOTS, cli, jackdaw
-from topic_restore_test import now_ms
+from restored_application import Application, advance, committed_records, now_ms
+from restores import SNAPSHOTS, cli, jackdaw
+from tiered import EARLIEST, HOUR, LATEST_TIERED, SEGMENT, TieredCluster, TieredTopic
+from waiting import wait_for
 
 ORDINARY = {'remote_storage_enable': 'false'}
 # After the first checkpoint, only a deletion causes an upload.

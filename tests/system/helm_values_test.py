@@ -6,8 +6,8 @@ import shutil
 import tempfile
 import unittest
 
-from helm_chart_test import EVERYTHING, HELM, container, render, template
 from helm_release import CHART, CommandFailed
+from helm_templates import EVERYTHING, HELM, container, render, template
 
 NEW_CLUSTER = 'KAFKA_JACKDAW_SELF_HEALING_ENABLE_FOR_NEW_CLUSTER'
 

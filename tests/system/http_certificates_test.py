@@ -18,8 +18,8 @@ import unittest
 
 import audit_records
 from broker import BIN, Broker, free_port
-from console import wait_until
 from three_nodes import NODES, Jackdaws
+from waiting import wait_until
 
 PATHS = {'console': '/api/v1/session', 'registry': '/subjects', 'http': '/metrics'}
 ISSUERS = {'node': None, 'old': None, 'new': None, 'system': None, 'issuing': 'old', 'alice': 'issuing', 'bob': 'new'}

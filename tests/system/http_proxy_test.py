@@ -7,8 +7,8 @@ import types
 import unittest
 
 from broker import Broker, free_port
-from console_sso_test import Browser, settings
 from oidc_provider import Provider
+from sso_browser import Browser, settings
 
 
 class Tunnel(http.server.BaseHTTPRequestHandler):

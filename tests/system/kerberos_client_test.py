@@ -9,7 +9,7 @@ import unittest
 from broker import BIN, free_port
 from kdc import MODULE, Kdc
 from links import AUTHORIZER, LinkTest, OneNode, ThreeNodes, numbers
-from tiered import wait_for
+from waiting import wait_for
 
 SERVICE = 'kafka/127.0.0.1'
 TICKET_SECONDS = 6

@@ -4,9 +4,10 @@ import json
 import time
 import unittest
 
-from tiered import EARLIEST, LATEST, LATEST_TIERED, TieredCluster, TieredTopic, wait_for
-from tiered_restore_test import SNAPSHOTS, jackdaw
-from topic_restore_test import now_ms
+from restored_application import now_ms
+from restores import SNAPSHOTS, jackdaw
+from tiered import EARLIEST, LATEST, LATEST_TIERED, TieredCluster, TieredTopic
+from waiting import wait_for
 
 BACKED_UP = {'remote_storage_enable': 'false', 'jackdaw_remote_backup': 'all'}
 TIERED = {'jackdaw_remote_max_local_only_ms': 100, 'local_retention_ms': -2}

@@ -16,7 +16,7 @@ import urllib.parse
 
 from broker import free_port
 from link_proxy import Proxy, framed, read_frame
-from link_schemas_test import Registry, avro
+from link_registry import Registry, avro
 from links import LinkTest, Producer, numbers
 
 KEY_ID, SECRET, SESSION_TOKEN, REGION = 'AKIDEXAMPLE', 'made-up/secret+1', 'made/up+token==', 'eu-west-1'

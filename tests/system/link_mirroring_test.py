@@ -8,7 +8,8 @@ import unittest
 
 import tiered
 from links import LinkTest, Producer, keyed_batch, now_ms, numbers
-from tiered import HOUR, wait_for
+from tiered import HOUR
+from waiting import wait_for
 
 CLEANER = ('log.cleaner.backoff.ms=20', 'log.initial.task.delay.ms=0')
 

@@ -3,7 +3,7 @@
 import unittest
 
 from broker import free_port
-from link_groups_test import member, read
+from link_consumers import member, read
 from link_proxy import Proxy, fetched_partitions
 from links import AUTHORIZER, LinkTest, Producer, numbers
 

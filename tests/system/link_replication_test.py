@@ -4,7 +4,7 @@ import unittest
 
 from links import LinkTest, Producer, ThreeNodes, numbers
 from three_nodes import NODES
-from tiered import wait_for
+from waiting import wait_for
 
 
 class Replication(LinkTest):

@@ -6,8 +6,9 @@ import tempfile
 import unittest
 
 from broker import Broker, free_port
-from tiered import ENVIRONMENT, SETTINGS, wait_for
-from tiered_restore_test import SNAPSHOTS, cli, contents, end_offsets, jackdaw, launch, restore
+from restores import SNAPSHOTS, cli, contents, end_offsets, jackdaw, launch, restore
+from tiered import ENVIRONMENT, SETTINGS
+from waiting import wait_for
 
 PASSWORD = 'password-of-the-link'
 

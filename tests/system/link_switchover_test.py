@@ -6,7 +6,7 @@ import unittest
 
 import rdkafka
 from links import AUTHORIZER, LINK, LinkTest, Producer, numbers
-from tiered import wait_for
+from waiting import wait_for
 
 
 def outcome(done):

@@ -7,9 +7,9 @@ import tarfile
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 
-import older_data_test
+import older_releases
 from broker import Broker
-from link_groups_test import member, read
+from link_consumers import member, read
 from links import SETTINGS, LinkTest, OneNode, ThreeNodes, now_ms, numbers
 
 
@@ -191,8 +191,8 @@ class Topics(LinkTest):
         # A cluster that an earlier release created does not raise its feature level to 4 automatically.
         primary = OneNode()
         primary.broker.__exit__()
-        primary.broker = Broker((*older_data_test.SETTINGS, *SETTINGS), port=primary.ports[1])
-        with tarfile.open(older_data_test.RELEASES / 'format-3-stopped.tar.xz') as archive:
+        primary.broker = Broker((*older_releases.SETTINGS, *SETTINGS), port=primary.ports[1])
+        with tarfile.open(older_releases.RELEASES / 'format-3-stopped.tar.xz') as archive:
             archive.extractall(primary.broker.folder)
         primary, standby = self.enterContext(primary), self.start()
         primary.run('cluster', 'features', 'jackdaw.metadata.version=3')

@@ -24,7 +24,7 @@ import inventory
 import kafka
 from broker import BIN, Broker, free_port
 from three_nodes import Jackdaws
-from tiered import wait_for
+from waiting import wait_for
 
 LINK = 'dc1'
 STATES = ('mirroring', 'promoted', 'source_deleted', 'source_recreated', 'source_truncated', 'source_expired', 'invalid_source',

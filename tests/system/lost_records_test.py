@@ -5,10 +5,11 @@ import re
 import unittest
 
 import kafka
+from backups import LOCAL, fetch_committed, write_transaction
 from broker import Broker
-from tiered import LATEST, TieredCluster, wait_for
-from tiered_backup_test import LOCAL, fetch_committed, write_transaction
-from tiered_restore_test import jackdaw
+from restores import jackdaw
+from tiered import LATEST, TieredCluster
+from waiting import wait_for
 
 
 class LostRecords(unittest.TestCase):

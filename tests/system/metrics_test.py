@@ -10,19 +10,13 @@ import unittest
 from collections.abc import Callable
 
 import kafka
-from broker import BIN, ROOT, Broker, free_port
-from http_test import get, wait_until_ready
+from broker import BIN, Broker, free_port
+from documented_metrics import promised_values
+from http_endpoints import get, wait_until_ready
 
 DELETE_RECORDS, END_TXN = 21, 26
 CONCURRENT_TRANSACTIONS = 51
 LAG_SECONDS = 'jackdaw_consumergroup_lag_seconds'
-
-
-def promised_values() -> dict[str, tuple[str, set[str], bool]]:
-    """By metric: its last label, the label's values, and whether an active controller has all of them."""
-    rows = re.findall(r'^\| `(\w+)` \|[^|]*\| (?:\w+, )*(\w+)[^|:]*: ([^|]*)\|',
-                      (ROOT / 'docs/reference/metrics.md').read_text(), re.M)
-    return {name: (label, set(re.findall('`(.*?)`', values)), values.startswith('`')) for name, label, values in rows}
 
 
 def write_transaction(client: kafka.Client, topic: str, count: int, commit: bool) -> None:

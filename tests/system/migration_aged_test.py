@@ -8,7 +8,8 @@ import unittest
 
 import api
 import kafka
-from links import LinkTest, Site, numbers
+from imported_site import Imported
+from links import LinkTest, numbers
 from migration import KafkaCluster
 
 TOPIC = 'empty'
@@ -61,22 +62,6 @@ def on_leader(cluster, action):
 def epoch_end(client, epoch):
     topics = [{'topic': TOPIC, 'partitions': [{'partition': 0, 'current_leader_epoch': -1, 'leader_epoch': epoch}]}]
     return client.ask('offset_for_leader_epoch', 3, replica_id=-1, topics=topics)['topics'][0]['partitions'][0]['end_offset']
-
-
-class Imported(Site):
-    def __init__(self, cluster):
-        self.nodes = cluster.nodes
-        self.hosts, self.ports = {node.id: '127.0.0.1' for node in self.nodes}, {node.id: node.port for node in self.nodes}
-
-    def servers(self):
-        return ','.join(f'127.0.0.1:{port}' for port in self.ports.values())
-
-    def each_process(self):
-        return self.nodes
-
-    def jackdaw_level(self):
-        features = self.request('api_versions', 3, client_software_name='test', client_software_version='1')['finalized_features']
-        return next((feature['max_version_level'] for feature in features if feature['name'] == 'jackdaw.metadata.version'), None)
 
 
 class ImportedAndLinked(LinkTest):

@@ -17,18 +17,13 @@ import sys
 import tempfile
 import time
 
-import history
 import network
+from checked_clients import SETTINGS, TOPIC, Clients
 from kill_nine import run_seeded
 from three_nodes import NODES, Jackdaws
 
-TOPIC = 'numbers'
 IN_NETWORK = 'JACKDAW_TEST_NETWORK'   # names it, for the process in it
 DISK_BYTES = 96 << 20
-SETTINGS = ('broker.session.timeout.ms=1500', 'replica.lag.time.max.ms=2000', 'log.segment.bytes=4194304',
-            'metadata.log.segment.bytes=8388608')
-# A client waits for a minute for a node that says nothing. Nobody has to here.
-CLIENT = {'socket.timeout.ms': '1500'}
 
 
 class Failures:
@@ -81,31 +76,6 @@ class Failures:
             except OSError:
                 time.sleep(self.pick.uniform(0.5, 2))
         ballast.unlink()
-
-
-class Clients:
-    def __init__(self, cluster):
-        self.cluster = cluster
-        self.writers = [history.Writer(cluster.servers(), TOPIC, partition, 0.01, CLIENT) for partition in range(len(NODES))]
-        self.readers = [history.Reader(cluster, TOPIC, partition) for partition in range(len(NODES))]
-        self.committer = history.Committer(cluster, 'commits', TOPIC)
-        for client in (*self.writers, *self.readers, self.committer):
-            client.start()
-
-    def go_on(self):
-        """Until all are taken care of again."""
-        for writer in self.writers:
-            writer.wait_for_more(0.3)
-        self.cluster.wait_for(TOPIC)
-
-    def check(self):
-        for writer in self.writers:
-            writer.finish()
-        for writer, reader in zip(self.writers, self.readers):
-            records = history.read_back(self.cluster, TOPIC, writer.partition, NODES)
-            writer.check(records)
-            reader.check(records)
-        self.committer.check()
 
 
 def rounds(arguments, cluster, net):

@@ -10,7 +10,7 @@ import unittest
 import api
 import kafka
 from broker import PROGRAM, Broker, free_port
-from http_test import get
+from http_endpoints import get
 from three_nodes import Jackdaws
 
 MIB = 1 << 20

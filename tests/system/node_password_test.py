@@ -10,7 +10,7 @@ import unittest
 
 import api
 import kafka
-from node_protocols_test import Nodes
+from secured_nodes import Nodes
 
 SASL_HANDSHAKE, API_VERSIONS, SASL_AUTHENTICATE, SASL_AUTHENTICATION_FAILED = 17, 18, 36, 58
 

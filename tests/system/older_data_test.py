@@ -3,7 +3,6 @@
 `record_release` keeps a release's data directories, and what was read from them.
 """
 import json
-import pathlib
 import tarfile
 import time
 import unittest
@@ -12,10 +11,7 @@ import api
 import inventory
 
 from broker import Broker
-
-RELEASES = pathlib.Path(__file__).resolve().parent / 'releases'
-# What is recorded gets old, and must not expire for that.
-SETTINGS = ('log.dirs=a,b', 'log.retention.ms=-1', 'offsets.retention.minutes=2147483647', 'group.initial.rebalance.delay.ms=0')
+from older_releases import RELEASES, SETTINGS
 
 
 def end_of_transactions(client):

@@ -8,7 +8,7 @@ import api
 import clients
 import inventory
 from broker import BIN, PROGRAM, Broker, free_port
-from node_failures import SETTINGS, TOPIC, Clients
+from checked_clients import SETTINGS, TOPIC, Clients
 from three_nodes import CLUSTER_ID, NODES, Jackdaws
 
 LEDGER = 'ledger'

@@ -10,10 +10,10 @@ import unittest
 import api
 import kafka
 from broker import Broker, free_port
-from console import wait_until
-from partial_copy_test import OFFSETS, keyed_records
+from internal_topics import OFFSETS, keyed_records
 from recovery_case import eventually
 from three_nodes import CLUSTER_ID
+from waiting import wait_until
 
 CONTROLLERS, BROKERS = (101, 102, 103), (1, 2, 3, 4)
 BUSY = [(group, partition) for group in ('a', 'b') for partition in range(3)]

@@ -14,13 +14,14 @@ from concurrent.futures import ThreadPoolExecutor
 import api
 import kafka
 from broker import BIN, Broker, free_port
-from console import Api, Consoles, wait_until
+from console import Api, Consoles
+from internal_topics import OFFSETS, TRANSACTIONS, keyed_records
 from three_nodes import CLUSTER_ID
 from tiered import ENVIRONMENT
+from waiting import wait_until
 
 CONTROLLER = 9
 PARTITIONS = 8   # of each internal topic
-OFFSETS, TRANSACTIONS = '__consumer_offsets', '__transaction_state'
 SETTINGS = (f'offsets.topic.num.partitions={PARTITIONS}', f'transaction.state.log.num.partitions={PARTITIONS}',
             'offsets.topic.replication.factor=1', 'transaction.state.log.replication.factor=1', 'transactional.id.expiration.ms=3000',
             'transaction.remove.expired.transaction.cleanup.interval.ms=200', 'jackdaw.remote.storage.snapshot.interval.ms=200',
@@ -60,19 +61,6 @@ def partition_of(name):
     for character in name:
         code = (31 * code + ord(character)) % 2**32
     return abs(code - 2**32 if code >= 2**31 else code) % PARTITIONS
-
-
-def keyed_records(data):
-    """Yields (offset, key, value). The value of a tombstone is None."""
-    while data:
-        base, length = struct.unpack_from('>qi', data)
-        count, = struct.unpack_from('>i', data, 57)
-        records, data = kafka.Reader(data[61:12 + length]), data[12 + length:]
-        for _ in range(count):
-            record = kafka.Reader(records.take(records.varint()))
-            record.take(1), record.varint()
-            offset, key, size = base + record.varint(), record.take(record.varint()), record.varint()
-            yield offset, key, None if size < 0 else record.take(size)
 
 
 class PartialCopy(unittest.TestCase):

@@ -12,7 +12,7 @@ import api
 import inventory
 import kafka
 from links import Site, keyed_batch, now_ms
-from tiered import wait_for
+from waiting import wait_for
 
 TRANSACTION_PARTITIONS, RECORDS_PER_PARTITION = 3, 2
 COMPACTED_KEYS = 10

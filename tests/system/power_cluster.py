@@ -9,7 +9,7 @@ from broker import Broker
 from links import OneNode, ThreeNodes
 from power_clients import VALUE
 from power_volumes import Volume
-from tiered import wait_for
+from waiting import wait_for
 
 DIRECTORIES = 'ab'
 

@@ -16,7 +16,8 @@ import unittest
 
 import kafka
 from broker import BIN
-from console import Consoles, wait_until
+from console import Consoles
+from waiting import wait_until
 
 SEED = int(os.environ.get('JACKDAW_PRINTED_RECORDS_SEED', '1'))
 SCHEMAS = ['string', 'null', {'type': 'record', 'name': 'R', 'fields': [{'name': 'n', 'type': 'int'}]}]

@@ -4,7 +4,7 @@ import struct
 import unittest
 
 import kafka
-from partial_copy_test import OFFSETS, keyed_records
+from internal_topics import OFFSETS, keyed_records
 from recovery_case import RecoveryCase, eventually, move_metadata_log_aside, wipe
 from three_nodes import APART, NODES
 

@@ -8,7 +8,8 @@ import tempfile
 import unittest
 
 from broker import BIN, Broker, free_port
-from console import basic, wait_until
+from console import basic
+from waiting import wait_until
 
 AUTHORIZER = ('authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'super.users=User:ANONYMOUS')
 PLAIN = ('sasl.enabled.mechanisms=PLAIN', 'listener.name.extra.plain.sasl.jaas.config='

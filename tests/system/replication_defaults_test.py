@@ -4,7 +4,7 @@ import shlex
 import unittest
 
 from links import ThreeNodes
-from tiered import wait_for
+from waiting import wait_for
 
 NOT_ENOUGH_REPLICAS = 19
 

@@ -7,8 +7,9 @@ import unittest
 from broker import BIN
 from mock_s3 import BUCKET, MockS3
 from restore_report import checkpoint_time, restore_point
-from tiered import TieredCluster, wait_for
-from tiered_restore_test import SNAPSHOTS
+from restores import SNAPSHOTS
+from tiered import TieredCluster
+from waiting import wait_for
 
 URL = f's3://{BUCKET}/trial'
 

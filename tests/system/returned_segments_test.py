@@ -6,9 +6,9 @@ import unittest
 
 import api
 import kafka
+from backups import fetch_committed, write_transaction
 from broker import Broker
-from tiered import wait_for
-from tiered_backup_test import fetch_committed, write_transaction
+from waiting import wait_for
 
 SETTINGS = ('log.retention.check.interval.ms=100', 'log.initial.task.delay.ms=0')
 

@@ -6,7 +6,7 @@ import time
 import unittest
 
 from broker import BIN, Broker, free_port
-from http_test import get
+from http_endpoints import get
 from three_nodes import NODES, Jackdaws
 
 PROBE = '/readyz/in-sync?current=true'

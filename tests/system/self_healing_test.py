@@ -11,11 +11,11 @@ import signal
 import struct
 import subprocess
 import threading
-import time
 import unittest
 
 import kafka
 from broker import BIN, Broker, free_port
+from healing_waits import wait_for
 from small_disks import SmallDisks
 from three_nodes import CLUSTER_ID
 
@@ -29,19 +29,6 @@ RECORD_BYTES = 32_000
 # A fetch returns one large record per partition, so no move completes while the throttle is 1.
 SETTINGS = (f'{OFFLINE_TIMEOUT}={SHORT_MS}', 'jackdaw.self.healing.interval.ms=300', 'log.segment.delete.delay.ms=0',
             f'replica.fetch.max.bytes={RECORD_BYTES + 1000}', 'replica.fetch.backoff.ms=100', 'replica.fetch.wait.max.ms=100')
-
-
-def wait_for(description, condition, timeout_s=60):
-    """Returns the first true result. A condition that fails on a connection or with a Kafka error is retried."""
-    deadline, error = time.monotonic() + timeout_s, None
-    while time.monotonic() < deadline:
-        try:
-            if result := condition():
-                return result
-        except (OSError, kafka.Refused) as failure:
-            error = failure
-        time.sleep(0.1)
-    raise AssertionError(f'timed out waiting for {description} (last error: {error})')
 
 
 @contextlib.contextmanager

@@ -10,7 +10,7 @@ import unittest
 import kafka
 import preload
 from broker import BIN, Broker, free_port
-from http_test import get
+from http_endpoints import get
 from three_nodes import NODES, Jackdaws
 
 SHARDS = 8

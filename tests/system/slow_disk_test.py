@@ -11,7 +11,7 @@ import unittest
 import kafka
 import preload
 from broker import BIN, free_port
-from http_test import get
+from http_endpoints import get
 from three_nodes import APART, CONTROLLERS_FROM, NODES, Jackdaws
 
 # A checkpoint blocks the only worker that DescribeLogDirs can use. One shard has one connection for forwarded requests.

@@ -14,13 +14,14 @@ import shutil
 import tempfile
 import time
 import urllib.request
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from typing import Any, Self
 
 import api
 import kafka
 from broker import free_port
 from three_nodes import CONTROLLERS_FROM, NODES, Jackdaws
+from waiting import wait_for
 
 LATEST, EARLIEST, MAX_TIMESTAMP, EARLIEST_LOCAL, LATEST_TIERED, PENDING_UPLOAD = range(-1, -7, -1)
 TOPIC, BROKER = 2, 4   # config resource types
@@ -34,14 +35,6 @@ SETTINGS = ('remote.log.manager.task.interval.ms=100', 'remote.log.manager.task.
 ENVIRONMENT = {'AWS_EC2_METADATA_DISABLED': 'true', 'AWS_ACCESS_KEY_ID': 'test', 'AWS_SECRET_ACCESS_KEY': 'test-secret'}
 TOPIC_DEFAULTS = {'remote_storage_enable': 'true', 'retention_ms': -1, 'local_retention_ms': HOUR,
                   'segment_ms': HOUR // 2, 'min_insync_replicas': 1}
-
-
-def wait_for(probe: Callable[[], Any], expected: Any = True, timeout_s: float = 60) -> None:
-    deadline = time.monotonic() + timeout_s
-    while (found := probe()) != expected:
-        if time.monotonic() > deadline:
-            raise AssertionError(f'expected {expected!r}, but found {found!r} after {timeout_s} s')
-        time.sleep(0.02)
 
 
 def set_copy_times(paths: Sequence[pathlib.Path]) -> None:

@@ -8,8 +8,9 @@ import unittest
 
 import kafka
 import rdkafka
-from tiered import HOUR, TOPIC, TieredCluster, wait_for
-from tiered_restore_test import cli, end_offsets, jackdaw, restore
+from restores import cli, end_offsets, jackdaw, restore
+from tiered import HOUR, TOPIC, TieredCluster
+from waiting import wait_for
 
 PARTITIONS = range(3)
 PREPARE_COMMIT = 2

@@ -10,7 +10,8 @@ import unittest
 from broker import BIN
 from mock_clouds import ACCOUNT, ACCOUNT_KEY, SAS, SIGNATURE, MockAzure, MockGcs, MockIdentity
 from mock_s3 import KEY_ID, SECRET
-from tiered import EARLIEST_LOCAL, LATEST_TIERED, SEGMENT, TieredCluster, wait_for
+from tiered import EARLIEST_LOCAL, LATEST_TIERED, SEGMENT, TieredCluster
+from waiting import wait_for
 
 PREFIX = 'jackdaw.remote.storage.'
 KEY_SETTINGS = (f'azure.account.name={ACCOUNT}', f'azure.account.key={ACCOUNT_KEY}')

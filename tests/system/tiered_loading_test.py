@@ -6,9 +6,10 @@ import unittest
 
 import kafka
 from recovery_case import eventually
+from restores import SNAPSHOTS, cli, destroy, jackdaw, launch, restore
 from three_nodes import APART
-from tiered import EARLIEST, LATEST, LATEST_TIERED, TieredCluster, set_copy_times, wait_for
-from tiered_restore_test import SNAPSHOTS, cli, destroy, jackdaw, launch, restore
+from tiered import EARLIEST, LATEST, LATEST_TIERED, TieredCluster, set_copy_times
+from waiting import wait_for
 
 
 class Loading(unittest.TestCase):

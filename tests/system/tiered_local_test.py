@@ -13,7 +13,8 @@ import kafka
 import namespaces
 from broker import BIN
 from three_nodes import NODES
-from tiered import BROKER, EARLIEST, EARLIEST_LOCAL, ENVIRONMENT, HOUR, LATEST_TIERED, TieredCluster, wait_for
+from tiered import BROKER, EARLIEST, EARLIEST_LOCAL, ENVIRONMENT, HOUR, LATEST_TIERED, TieredCluster
+from waiting import wait_for
 
 # Nothing here may depend on Kafka's periodic retention check.
 DEFAULT_INTERVALS = ('log.retention.check.interval.ms=300000', 'log.segment.delete.delay.ms=60000')

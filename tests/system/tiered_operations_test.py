@@ -10,7 +10,8 @@ import urllib.request
 
 from broker import BIN, ROOT
 from console import USERS, Consoles, basic
-from tiered import ENVIRONMENT, SETTINGS, wait_for
+from tiered import ENVIRONMENT, SETTINGS
+from waiting import wait_for
 
 TOPIC_METRICS = 'kafka_server_brokertopicmetrics_'
 SECRET = 'not-for-display'

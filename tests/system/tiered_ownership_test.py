@@ -9,10 +9,10 @@ import unittest
 
 from broker import Broker, free_port
 from recovery_case import eventually
+from restores import SNAPSHOTS, cli, end_offsets, jackdaw, restore
 from three_nodes import NODES
-from tiered import (EARLIEST, EARLIEST_LOCAL, ENVIRONMENT, HOUR, LATEST, LATEST_TIERED, SEGMENT, SETTINGS,
-                    TieredCluster, set_copy_times, wait_for)
-from tiered_restore_test import SNAPSHOTS, cli, end_offsets, jackdaw, restore
+from tiered import EARLIEST, EARLIEST_LOCAL, ENVIRONMENT, HOUR, LATEST, LATEST_TIERED, SEGMENT, SETTINGS, TieredCluster, set_copy_times
+from waiting import wait_for
 
 
 class Copy(TieredCluster):

@@ -11,7 +11,8 @@ import kafka
 from broker import BIN, free_port
 from console import Api
 from mock_s3 import BUCKET, MockS3
-from tiered import EARLIEST_LOCAL, HOUR, MAX_TIMESTAMP, SEGMENT, TieredCluster, wait_for
+from tiered import EARLIEST_LOCAL, HOUR, MAX_TIMESTAMP, SEGMENT, TieredCluster
+from waiting import wait_for
 
 GROUP = 32   # config resource type
 STORAGE_ERROR = 'KAFKA_STORAGE_ERROR'

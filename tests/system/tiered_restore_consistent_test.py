@@ -1,68 +1,24 @@
 #!/usr/bin/env python3
 """docs/operations/restore.md: an exactly-once application loses all disks, and a bucket of release 0.2.0 is restored."""
 import contextlib
-import itertools
 import pathlib
 import shutil
 import tarfile
 import tempfile
-import time
 import unittest
 
 import group
-import kafka
 from broker import Broker
-from tiered import ENVIRONMENT, LATEST_TIERED, SETTINGS, TieredCluster, wait_for
-from tiered_restore_test import SNAPSHOTS, cli, destroy, end_offsets, jackdaw, launch, restore
+from restored_application import Application, advance, committed_records
+from restores import SNAPSHOTS, cli, destroy, end_offsets, jackdaw, launch, restore
+from tiered import ENVIRONMENT, LATEST_TIERED, SETTINGS, TieredCluster
+from waiting import wait_for
 
 ORDERS = 5000
 GROUPS = ('east', 'west')
 # Written by one broker of 0.2.0. It has 20 segments and a manifest of "orders", a committed, an aborted and a committed
 # transaction in "ledger", the compacted topic "state", and the group "billing" at offset 7 of "orders".
 OLD_BUCKET = pathlib.Path(__file__).parent / 'buckets/0.2.0.tar.xz'
-
-
-class Application:
-    """For each order, writes an invoice, updates a store and commits the group's offset in one transaction."""
-
-    def __init__(self, cluster, name):
-        self.cluster, self.name, self.sequences = cluster, name, {'invoices': itertools.count(), 'state': itertools.count()}
-        producer = cluster.request('init_producer_id', 1, transactional_id=name, transaction_timeout_ms=600_000)
-        self.ids = {'transactional_id': name, 'producer_id': producer['producer_id'], 'producer_epoch': producer['producer_epoch']}
-        self.position = cluster.ask(lambda client: group.committed_offsets(client, name, 'orders', [0]))[0]
-        self.steps = self.run()
-
-    def write(self, topic, key, value):
-        batch = kafka.record_batch([value and value.encode()], self.ids['producer_id'], self.ids['producer_epoch'],
-                                   next(self.sequences[topic]), int(time.time() * 1000), 0x10, f'{self.name}-{key}'.encode())
-        self.cluster.request('produce', 7, transactional_id=self.name, acks=-1, timeout_ms=4000,
-                             topic_data=[{'name': topic, 'partition_data': [{'index': 0, 'records': batch}]}])
-
-    def run(self):
-        """Yields while a transaction is open. Every third one is aborted."""
-        for attempt in itertools.count(1):
-            order, is_committed = self.position, attempt % 3 != 0
-            self.cluster.request('add_partitions_to_txn', 1, **{f'v3_and_below_{key}': value for key, value in self.ids.items()},
-                                 v3_and_below_topics=[{'name': topic, 'partitions': [0]} for topic in self.sequences])
-            self.write('invoices', order, 'invoice' if is_committed else 'aborted')
-            self.write('state', order, 'latest' if is_committed else 'aborted')
-            yield
-            self.write('state', order - 1, None)
-            self.cluster.request('add_offsets_to_txn', 1, group_id=self.name, **self.ids)
-            self.cluster.request('txn_offset_commit', 2, group_id=self.name, **self.ids, topics=[
-                {'name': 'orders', 'partitions': [{'partition_index': 0, 'committed_offset': order + 1}]}])
-            self.cluster.request('end_txn', 1, committed=is_committed, **self.ids)
-            self.position += is_committed
-
-
-def advance(applications, transactions):
-    for application in applications * transactions:
-        next(application.steps)
-
-
-def committed_records(servers, topic):
-    lines = cli('-b', servers, 'consume', topic, '--committed', '--until', 'end', '--null', '-', '-F', '%k %v\\n')
-    return [tuple(line.split()) for line in lines.splitlines()]
 
 
 def checkpoint_ends(store, topic, *options):

@@ -1,12 +1,9 @@
 #!/usr/bin/env python3
 """docs/operations/restore.md: a trial, the loss of all disks under load, a second restore, and a secured cluster."""
 import json
-import os
 import pathlib
 import random
-import shutil
 import struct
-import subprocess
 import tempfile
 import time
 import unittest
@@ -14,47 +11,13 @@ import unittest
 import group
 import kafka
 import rdkafka
-from broker import BIN, Broker, free_port
+from broker import Broker, free_port
+from restores import SNAPSHOTS, cli, contents, destroy, end_offsets, jackdaw, launch, restore
 from three_nodes import NODES
-from tiered import ENVIRONMENT, LATEST, LATEST_TIERED, SEGMENT, SETTINGS, TieredCluster, wait_for
+from tiered import ENVIRONMENT, LATEST, LATEST_TIERED, SEGMENT, SETTINGS, TieredCluster
+from waiting import wait_for
 
-SNAPSHOTS = 'jackdaw.remote.storage.snapshot.interval.ms=200'
 PARTITIONS = range(4)
-
-
-def jackdaw(*arguments, text=''):
-    return subprocess.run([BIN / 'jackdaw', *map(str, arguments)], input=text, capture_output=True, text=True, timeout=90,
-                          check=False, env=os.environ | ENVIRONMENT)
-
-
-def cli(*arguments, text=''):
-    done = jackdaw(*arguments, text=text)
-    assert done.returncode == 0, done.stdout + done.stderr
-    return done.stdout
-
-
-def restore(store, *options):
-    return json.loads(cli('-o', 'json', 'storage', 'restore', '--from', f'file://{store}', *options))
-
-
-def end_offsets(plan, topic):
-    return [row['end'] for row in plan['partitions'] if row['topic'] == topic]
-
-
-def contents(folder):
-    return {path: path.read_bytes() for path in folder.rglob('*') if path.is_file()}
-
-
-def destroy(processes):
-    for process in processes:
-        process.kill()
-    for process in processes:
-        shutil.rmtree(process.data)
-
-
-def launch(process, plan):
-    process.arguments += ['--override', f'jackdaw.cluster.id={plan["cluster_id"]}']
-    return process.launch()
 
 
 class Restore(unittest.TestCase):

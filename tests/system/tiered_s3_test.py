@@ -7,18 +7,12 @@ import unittest
 import kafka
 from broker import Broker
 from mock_s3 import KEY_ID, SECRET, TOKEN, MockS3
-from tiered import BROKER, EARLIEST_LOCAL, LATEST_TIERED, SEGMENT, TieredCluster, wait_for
+from s3_cluster import PREFIX, s3_cluster
+from tiered import BROKER, EARLIEST_LOCAL, LATEST_TIERED, SEGMENT
+from waiting import wait_for
 
-PREFIX = 'jackdaw.remote.storage.'
 FAULTS = {'put': ['SlowDown', 'flip', 'lost_response', 'error_in_200'], 'get': ['cut', 'error_in_200', 'SlowDown', 'chunked'],
           'list': ['invalid_xml', 'empty_page'], 'delete_many': ['key_error'], 'delete': ['lost_response']}
-
-
-def s3_cluster(environment, settings=()):
-    cluster = TieredCluster([PREFIX + 'url=s3://tiered/test', *settings])
-    for process in cluster.each_process():
-        process.environment = environment
-    return cluster
 
 
 class TieredS3(unittest.TestCase):

@@ -4,9 +4,10 @@ import json
 import time
 import unittest
 
-from tiered import HOUR, LATEST, LATEST_TIERED, SEGMENT, TieredCluster, TieredTopic, wait_for
-from tiered_backup_test import LOCAL, backed_up
-from tiered_restore_test import SNAPSHOTS, cli, end_offsets, jackdaw, restore
+from backups import LOCAL, backed_up
+from restores import SNAPSHOTS, cli, end_offsets, jackdaw, restore
+from tiered import HOUR, LATEST, LATEST_TIERED, SEGMENT, TieredCluster, TieredTopic
+from waiting import wait_for
 
 # The active segments of tiered topics stay local.
 SETTINGS = [SNAPSHOTS, f'jackdaw.remote.storage.undo.ms={HOUR}', 'jackdaw.log.remote.backup=compacted']

@@ -7,10 +7,11 @@ import unittest
 
 from broker import Broker
 from recovery_case import eventually
+from restores import SNAPSHOTS, cli
 from three_nodes import CLUSTER_ID, NODES
-from tiered import EARLIEST, EARLIEST_LOCAL, ENVIRONMENT, HOUR, LATEST_TIERED, TieredCluster, wait_for
-from tiered_replicas_test import Producer
-from tiered_restore_test import SNAPSHOTS, cli
+from tiered import EARLIEST, EARLIEST_LOCAL, ENVIRONMENT, HOUR, LATEST_TIERED, TieredCluster
+from tiered_producer import Producer
+from waiting import wait_for
 
 REMOTE = 'kafka_server_brokertopicmetrics_remote'
 

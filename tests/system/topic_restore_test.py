@@ -7,18 +7,11 @@ import unittest
 
 import group
 import kafka
-from console import Consoles, wait_until
-from tiered import EARLIEST, LATEST, LATEST_TIERED, SEGMENT, TieredCluster, TieredTopic, wait_for
-from tiered_restore_consistent_test import Application, advance, committed_records
-from tiered_restore_test import SNAPSHOTS, cli, jackdaw
-
-
-def now_ms():
-    """Later than the modification time of every existing object, and earlier than that of every later one."""
-    time.sleep(0.05)
-    now = int(time.time() * 1000)
-    time.sleep(0.05)
-    return now
+from console import Consoles
+from restored_application import Application, advance, committed_records, now_ms
+from restores import SNAPSHOTS, cli, jackdaw
+from tiered import EARLIEST, LATEST, LATEST_TIERED, SEGMENT, TieredCluster, TieredTopic
+from waiting import wait_for, wait_until
 
 
 class TopicRestore(unittest.TestCase):

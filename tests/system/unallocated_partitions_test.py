@@ -6,7 +6,7 @@ import unittest
 
 import kafka
 from broker import Broker
-from quorum_recover_test import eventually, jackdaw, move_metadata_log_aside, wipe
+from recovery_case import eventually, jackdaw, move_metadata_log_aside, wipe
 from three_nodes import APART, NODES, Jackdaws
 
 REQUEST_TIMED_OUT = 7

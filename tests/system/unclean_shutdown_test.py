@@ -6,7 +6,7 @@ import unittest
 
 import api
 from links import OneNode, Producer, ThreeNodes
-from tiered import wait_for
+from waiting import wait_for
 
 SEGMENT = f'orders-0/{0:020}.log'
 

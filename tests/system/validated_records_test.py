@@ -5,7 +5,7 @@ import struct
 import sys
 
 import rdkafka
-from registry_test import Cluster
+from registry_cluster import Cluster
 from three_nodes import NODES
 
 STEPS, KILLED_AT, BACK_AT = 12, 4, 8

@@ -6,7 +6,7 @@ import unittest
 
 import preload
 from broker import Broker
-from disk_trouble_test import wait_until
+from disk_waits import wait_until
 
 RECORD = b'x' * 300_000   # more than one write of the writeback
 
