@@ -62,8 +62,10 @@ def ctest(build: str, selection: str) -> list[str]:
 def scan(script: pathlib.Path) -> tuple[set[str], set[pathlib.Path]]:
     """Returns a script's own needs, and the test modules that it imports."""
     text = script.read_text()
-    modules = re.findall(r'^\s*(?:import|from) (\w+)', text, re.M)
-    files = {directory / f'{module}.py' for module in modules for directory in (script.parent, TESTS / 'system')}
+    modules = re.findall(r'^\s*(?:import|from) ([\w.]+)', text, re.M)
+    for names in re.findall(r'^\s*from support import (\([^)]*|[^#\n]*)', text, re.M):
+        modules += [f'support.{name}' for name in re.findall(r'\w+', names)]
+    files = {directory / f'{module.replace(".", "/")}.py' for module in modules for directory in (script.parent, TESTS / 'system')}
     return {need for need, pattern in NEEDS.items() if re.search(pattern, text, re.M)}, {file for file in files if file.is_file()}
 
 

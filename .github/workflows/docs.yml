@@ -17,7 +17,7 @@ jobs:
         with:
           init-shell: none
       - run: ./dev docs
-      - run: tests/system/docs_site
+      - run: tests/system/tooling/docs_site
       - uses: actions/upload-pages-artifact@v5
         with:
           path: build/docs/site

@@ -11,7 +11,7 @@ import time
 from collections.abc import Iterable, Sequence
 
 import dependencies
-import kafka   # tests/system
+from support import kafka   # tests/system
 
 STARTUP_TIMEOUT_S = 180
 SHUTDOWN_TIMEOUT_S = 60

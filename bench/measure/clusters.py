@@ -15,9 +15,8 @@ import servers   # puts tests/system on the path
 import apache_kafka
 import dependencies
 import encryption
-import kafka
-import three_nodes
-from broker import Broker, free_port
+from support import kafka, three_nodes
+from support.broker import Broker, free_port
 
 HOST = '127.0.0.1'
 DEDICATED_CONTROLLERS = (1001, 1002, 1003)

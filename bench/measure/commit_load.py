@@ -12,7 +12,7 @@ import time
 
 from clusters import Cluster
 
-import kafka   # tests/system
+from support import kafka   # tests/system
 
 TOPIC = 'payments.authorizations.v1'
 PARTITIONS = 100

@@ -13,8 +13,8 @@ from collections.abc import Callable, Sequence
 import servers   # puts tests/system on the path
 import apache_kafka
 import dependencies
-import kafka
-from broker import BIN, Broker, free_port
+from support import kafka
+from support.broker import BIN, Broker, free_port
 
 LINK = 'bench'
 TIMEOUT_S = 180

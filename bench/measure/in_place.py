@@ -8,7 +8,7 @@ import time
 from collections.abc import Sequence
 
 import apache_kafka
-import broker   # tests/system
+from support import broker   # tests/system
 
 Nodes = Sequence[apache_kafka.Node]
 # Nodes on one machine would share these ports. Kafka ignores both settings.

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 
 from clusters import Cluster
 from poll_load import CLIENT_TIMEOUT_S, Counters, PollLoad
-import rdkafka   # tests/system
+from support import rdkafka   # tests/system
 
 
 class Member:

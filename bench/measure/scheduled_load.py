@@ -20,7 +20,7 @@ from typing import NoReturn, TypeVar
 
 from clusters import Cluster
 
-import kafka   # tests/system
+from support import kafka   # tests/system
 
 END_TXN = 26
 CONCURRENT_TRANSACTIONS = 51

@@ -14,8 +14,8 @@ sys.path.insert(0, str(ROOT / 'tests/system'))
 
 import apache_kafka   # noqa: E402
 import encryption   # noqa: E402
-import broker   # noqa: E402  (tests/system: how to start jackdawd)
-import kafka    # noqa: E402
+from support import broker   # noqa: E402  (tests/system: how to start jackdawd)
+from support import kafka   # noqa: E402
 
 BIN = broker.BIN
 SCHEDULER_CLOCK = 2   # of clock_getcpuclockid(3), which Python doesn't offer

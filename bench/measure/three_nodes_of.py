@@ -1,9 +1,9 @@
 """Three nodes of Jackdaw and of Apache Kafka, to be killed, paused and restarted alike."""
 import servers   # puts tests/system on the path
 import apache_kafka
-import three_nodes
-from broker import free_port
-from three_nodes import NODES
+from support import three_nodes
+from support.broker import free_port
+from support.three_nodes import NODES
 
 
 def cpu_s(cluster):

@@ -7,8 +7,8 @@ import clusters
 import servers   # puts tests/system on the path
 import apache_kafka
 import dependencies
-import three_nodes
-from broker import Broker
+from support import three_nodes
+from support.broker import Broker
 from clusters import HOST
 from limited_volume import Volume
 

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Debezium's PostgreSQL connector, for tests/system/debezium. See bench/measure/dependencies.py. -->
+<!-- Debezium's PostgreSQL connector, for tests/system/clients/debezium. See bench/measure/dependencies.py. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>jackdaw</groupId>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The ZooKeeper-based source of tests/system/link_from_kafka. See bench/measure/dependencies.py. -->
+<!-- The ZooKeeper-based source of tests/system/migration/link_from_kafka. See bench/measure/dependencies.py. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>jackdaw</groupId>

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The release that migrates tests/system/aged_kafka.py to KRaft. See bench/measure/dependencies.py. -->
+<!-- The release that migrates tests/system/migration/aged_kafka.py to KRaft. See bench/measure/dependencies.py. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>jackdaw</groupId>

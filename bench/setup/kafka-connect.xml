@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- A Kafka Connect worker and the file connectors, for tests/system/connect_worker.py. See bench/measure/dependencies.py. -->
+<!-- A Kafka Connect worker and the file connectors, for tests/system/clients/connect_worker.py. See bench/measure/dependencies.py. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>jackdaw</groupId>

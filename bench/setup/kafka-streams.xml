@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Kafka Streams, for tests/system/streams_restore. See bench/measure/dependencies.py. -->
+<!-- Kafka Streams, for tests/system/tiering/streams_restore. See bench/measure/dependencies.py. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>jackdaw</groupId>

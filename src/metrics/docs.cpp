@@ -69,7 +69,7 @@ std::string letters_of(dialect known_from) {
   return out;
 }
 
-// For metrics whose last label has a fixed set of values. tests/system/metrics_test.py compares a scrape with them.
+// For metrics whose last label has a fixed set of values. The system test metrics_test.py compares a scrape with them.
 std::string_view label_values_of(metric m) noexcept {
   switch (m) {
     case metric::delayed_operations: return "`Fetch` `Produce`";

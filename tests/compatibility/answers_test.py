@@ -9,7 +9,7 @@ import asked
 import page
 import records
 import verdict
-from broker import Broker
+from support.broker import Broker
 
 
 class Answers(unittest.TestCase):

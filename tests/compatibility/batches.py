@@ -6,8 +6,8 @@ import zlib
 
 import steps  # noqa: F401  (finds the system tests' modules)
 
-import kafka
-from kafka import varint
+from support import kafka
+from support.kafka import varint
 
 COMPRESSION, TIMESTAMP_TYPE, TRANSACTIONAL, CONTROL, DELETE_HORIZON = 7, 8, 0x10, 0x20, 0x40
 GZIP, SNAPPY, LZ4, ZSTD = 1, 2, 3, 4

@@ -2,7 +2,7 @@
 import struct
 import uuid
 
-import kafka
+from support import kafka
 import sequences
 
 PROTOCOLS = {'range': ('range',), 'both': ('sticky', 'range'), 'sticky': ('sticky',)}

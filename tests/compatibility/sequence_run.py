@@ -4,7 +4,7 @@ import struct
 import time
 
 import codec
-import kafka
+from support import kafka
 from asking import Server
 from sequence_requests import Member, Requests
 from sequences import CLASSIC, NEWER, Step

@@ -8,7 +8,7 @@ import uuid
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / 'system'))
 
-import kafka  # noqa: E402
+from support import kafka  # noqa: E402
 
 THERE, LEDGER = 'there', 'ledger'   # two topics that all questions share; transactions are in the second only
 SESSION_MS = 60_000

@@ -7,7 +7,7 @@ import random
 import time
 
 import codec
-import kafka
+from support import kafka
 from asking import Server
 
 TIMEOUT_MS = 600_000

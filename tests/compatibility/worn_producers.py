@@ -7,7 +7,7 @@ import struct
 import time
 
 import codec
-import kafka
+from support import kafka
 
 LAST_EPOCH = 32_766   # that a producer may have: one more is for markers
 STATES = '__transaction_state'

@@ -10,7 +10,7 @@ import select
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / 'system'))
-import rdkafka
+from support import rdkafka
 
 
 def consume(client, parse):

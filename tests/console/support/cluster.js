@@ -1,4 +1,4 @@
-// Real nodes with the console enabled, started by tests/system/console.py.
+// Real nodes with the console enabled, started by tests/system/support/console.py.
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 export const root = fileURLToPath(new URL('../../../', import.meta.url));
 
 export async function startCluster({ secured = false, args = [] } = {}) {
-  const server = spawn('python3', [`${root}tests/system/console.py`, 'serve', ...(secured ? ['--secured'] : []),
+  const server = spawn('python3', [`${root}tests/system/support/console.py`, 'serve', ...(secured ? ['--secured'] : []),
     ...args], { stdio: ['pipe', 'pipe', 'inherit'] });
   const exited = once(server, 'exit');
   const lines = createInterface(server.stdout)[Symbol.asyncIterator]();

@@ -3,7 +3,7 @@
 namespace jackdaw::store {
 namespace {
 
-// tests/system/check_remote_test.py covers signatures, network faults and TLS.
+// tests/system/tiering/check_remote_test.py covers signatures, network faults and TLS.
 struct store_on_mock {
   explicit store_on_mock(strings responses) : mock(std::move(responses)) {
     set_key_id("key-1");
