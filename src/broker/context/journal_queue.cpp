@@ -33,7 +33,7 @@ std::vector<journal_waker> journal_queue::write(const submissions& round) {
   std::vector<journal_waker> woken;
   if (std::exchange(position_, position) != position) woken = shared_.lock()->subscribers;
   for (const auto& one : round) {
-    if (!std::ranges::contains(woken, one->wake)) woken.push_back(one->wake);
+    if (std::ranges::find(woken, one->wake) == woken.end()) woken.push_back(one->wake);
     one->is_done.store(true, std::memory_order_release);
   }
   return woken;

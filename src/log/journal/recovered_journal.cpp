@@ -106,7 +106,7 @@ result<void> recovered_journal::forget_missing_logs() {
 }
 
 void recovered_journal::remove_if_unused() {
-  if (!std::ranges::contains(is_removed_, false)) return;
+  if (std::ranges::count(is_removed_, false) == 0) return;
   const auto logs = entries_.lock()->size();
   const auto exists = [this](const std::string& path) { return disk_.exists(path); };
   if (users_ && logs != 0 && users_->size() == logs && std::ranges::all_of(*users_, exists)) return;

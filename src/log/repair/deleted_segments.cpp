@@ -51,8 +51,8 @@ result<void> replace_deleted_segments(partition_log& log, timestamp_ms now, std:
   if (!done) return done;
   const auto closed = std::span(s->segments).first(s->segments.size() - 1);
   // Recovery quarantines the segments after a gap above the recovery point, whose next checkpoint can be a minute away.
-  if (const auto newest = std::ranges::find_last_if(closed, is_deleted); !newest.empty()) {
-    s->deleted_until = std::max(s->deleted_until, newest.front().end());
+  if (const auto newest = std::find_if(closed.rbegin(), closed.rend(), is_deleted); newest != closed.rend()) {
+    s->deleted_until = std::max(s->deleted_until, newest->end());
     if (done = raise_handed_over(d, directory, &handed_over::recovery_point, s->deleted_until); !done) return done;
   }
   bool is_oldest = true;
