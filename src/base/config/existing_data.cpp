@@ -1,6 +1,7 @@
 // Checks of the configuration against the data on disk. Version 0.1.0 resolved references, precedence and escapes
 // differently, so its data can be in another directory, or may have been protected by settings that no longer apply.
 #include <algorithm>
+#include <optional>
 #include <set>
 
 #include "image.hpp"
@@ -9,6 +10,8 @@
 
 namespace jackdaw::config_loader {
 namespace {
+
+constexpr const char* quorum_state_file = "/__cluster_metadata-0/quorum-state";
 
 // The contents of meta.properties, which include a unique directory ID. Empty if the directory is not formatted.
 std::string directory_identity(const std::string& directory, read_file_function read_file) {
@@ -68,6 +71,21 @@ bool was_left_by_choice(const std::string& directory, const config_input& input,
          std::ranges::none_of(given.ignored_variables, names_it);
 }
 
+// The configured directory that would start without the data of `directory`: its incomplete copy, or else a new one.
+std::optional<std::string> empty_replacement(const std::string& directory, const std::string& identity,
+                                             const config_list& configured, read_file_function read_file) {
+  const auto lacks = [read_file](const std::string& d, const char* file) { return is_missing(d + file, read_file); };
+  for (const auto& copy : configured) {
+    if (directory_identity(copy, read_file) != identity) continue;
+    const bool is_incomplete = lacks(copy, quorum_state_file) && !lacks(directory, quorum_state_file);
+    return is_incomplete ? std::optional(copy) : std::nullopt;
+  }
+  for (const auto& other : configured) {
+    if (lacks(other, "/meta.properties")) return other;
+  }
+  return std::nullopt;
+}
+
 // Whether Jackdaw has run on these directories, but never under the image's configuration rules.
 bool has_unmarked_data(const config_list& directories, read_file_function read_file) {
   const auto contains = [&](const char* file) {
@@ -75,36 +93,28 @@ bool has_unmarked_data(const config_list& directories, read_file_function read_f
                                [&](const auto& directory) { return !is_missing(directory + file, read_file); });
   };
   const auto is_kafkas = [read_file](const std::string& directory) {
-    const auto state = read_file(directory + "/__cluster_metadata-0/quorum-state");
+    const auto state = read_file(directory + quorum_state_file);
     return state && state->starts_with('{');
   };
   return !contains(image_rules_file) && std::ranges::none_of(directories, is_kafkas) &&
-         (contains("/data-directories") || contains("/__cluster_metadata-0/quorum-state"));
+         (contains("/data-directories") || contains(quorum_state_file));
 }
 
 }  // namespace
 
 void check_unused_directories(settings& to, const config_input& input, const given_settings& given,
                               const broker_config& config) {
-  const auto configured = configured_directories(config);
-  const auto is_new = [&input](const std::string& d) { return is_missing(d + "/meta.properties", input.read_file); };
   if (input.read_file == nullptr) return;
-  const auto has_metadata_log = [&input](const std::string& d) {
-    return !is_missing(d + "/__cluster_metadata-0/quorum-state", input.read_file);
-  };
-  const auto identity_of = [&input](const std::string& d) { return directory_identity(d, input.read_file); };
-  const auto first_new = std::ranges::find_if(configured, is_new);
-  std::set<std::string> seen{std::string()};  // identities, because a directory can have several paths
+  const auto configured = configured_directories(config);
+  std::set<std::string> reported;  // identities, because a directory can have several paths
   for (const auto& directory : candidate_directories(input, given)) {
-    const auto identity = identity_of(directory);
+    const auto identity = directory_identity(directory, input.read_file);
     const bool is_kafkas = identity.starts_with('#');
-    if (is_kafkas || seen.contains(identity) || was_left_by_choice(directory, input, given)) continue;
-    const auto copy = std::ranges::find(configured, identity, identity_of);
-    const bool is_copied = copy != configured.end();
-    if (is_copied ? has_metadata_log(*copy) || !has_metadata_log(directory) : first_new == configured.end()) continue;
-    seen.insert(identity);
+    if (identity.empty() || is_kafkas || was_left_by_choice(directory, input, given)) continue;
+    const auto replacement = empty_replacement(directory, identity, configured, input.read_file);
+    if (!replacement || !reported.insert(identity).second) continue;
     to.problem("Data found in an unused log directory: the node would start without it (unused=" + directory +
-               " configured=" + (is_copied ? *copy : *first_new) +
+               " configured=" + *replacement +
                "). Move the data to the configured directory, or configure the unused one. To start without that "
                "data, delete its meta.properties");
   }
