@@ -91,6 +91,12 @@ class Schemas(unittest.TestCase):
         self.assertEqual(said.count('has no schema ID'), 1, said)
         self.jackdaw('consume', self.name, '--value-format', 'registry', registry='http://127.0.0.1:1', status=UNREACHABLE)
 
+    def test_many_unknown_schema_ids_do_not_end_the_lookups(self):
+        self.jackdaw('topic', 'create', self.name, '-p', '1')
+        self.jackdaw('produce', self.name, text=''.join(f'\0\0\0A{letter}x\n' for letter in 'abcdefghijklmnopqrst'))
+        self.jackdaw('produce', self.name, '--schema', self.schema('h.avsc', ORDER), text='{"id": 1}\n')
+        self.assertEqual(self.consumed('--value-format', 'registry')[0].splitlines()[-1], '{"id":1}')
+
     def test_import_takes_over_another_registry(self):
         other = self.start()[1]
         self.jackdaw('schema', 'register', 'a-value', self.schema('e.avsc', ORDER))
