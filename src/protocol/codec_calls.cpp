@@ -1,13 +1,21 @@
 #include "codec_calls.hpp"
 
+#include <algorithm>
+
 namespace jackdaw::protocol::codec_calls {
 
 void keep_tag(reader& in, tagged_fields& tags, reader::tag_header header) {
   in.keep_tag(tags, header.tag, header.size);
 }
 
+// Tags must ascend on the wire, but independent parts of a sender add theirs in any order.
 void write_kept_tags(writer& out, const tagged_fields& tags, std::uint64_t from, std::uint64_t to) noexcept {
-  out.kept_tags(tags, from, to);
+  if (std::ranges::is_sorted(tags.all(), {}, &raw_tag::tag)) return out.kept_tags(tags, from, to);
+  std::vector<raw_tag> sorted(tags.all().begin(), tags.all().end());
+  std::ranges::sort(sorted, {}, &raw_tag::tag);
+  tagged_fields ascending;
+  for (const raw_tag& one : sorted) ascending.add(one);
+  out.kept_tags(ascending, from, to);
 }
 
 std::size_t kept_section_size(const tagged_fields& tags, std::size_t known) noexcept {

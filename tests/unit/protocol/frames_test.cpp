@@ -186,5 +186,14 @@ TEST(frames, tagged_fields_that_nobody_knows_survive) {
   EXPECT_TRUE(same_bytes(decoded->unknown_tags.all()[0].value, value));
 }
 
+TEST(frames, tagged_fields_can_be_added_in_any_order) {
+  metadata_request request;
+  for (const std::uint32_t tag : {10'003U, 10'000U, 10'002U}) request.unknown_tags.add({tag, {}});
+  const auto bytes = encode_message(request, 12);
+  const auto decoded = decode_message<metadata_request>(bytes, 12);
+  ASSERT_TRUE(decoded);
+  EXPECT_EQ(decoded->unknown_tags.all().size(), 3U);
+}
+
 }  // namespace
 }  // namespace jackdaw::protocol
