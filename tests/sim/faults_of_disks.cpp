@@ -24,12 +24,8 @@ class slow_disk final : public fault {
   explicit slow_disk(const option_values& o) : options_(o) {}
   bool strike(world& w, random_source& random) override {
     auto& n = *w.nodes()[random.below(w.nodes().size())];
-    const auto factor = static_cast<std::uint64_t>(options_.range("factor").draw(random));
-    const auto lasts = options_.wait("lasts", random);
-    n.say("has a slow disk: factor " + std::to_string(factor) + " for " +
-          std::to_string(lasts / std::chrono::milliseconds(1)) + " ms");
-    n.set_disk_slowness(factor);
-    w.time().after(lasts, [&n] { n.set_disk_slowness(1); });
+    n.set_disk_slowness(static_cast<std::uint64_t>(options_.range("factor").draw(random)));
+    w.time().after(options_.wait("lasts", random), [&n] { n.set_disk_slowness(1); });
     w.struck("slow disk");
     return true;
   }
