@@ -52,7 +52,9 @@ struct connection {
   std::vector<std::uint64_t> forwarded{};
   std::uint64_t last_forwarded = 0;
   std::uint64_t last_sequence = 0;  // of request_stamp
-  send_time_bound send_times{};
+  send_time_bound send_times{};     // of its changes
+  send_time_bound all_send_times{};
+  bool has_forwarding_error = false;  // since its last EndTxn
   // For the client of a forwarded request: the peak_latency that its broker reported.
   duration forwarding_latency{};
   std::unique_ptr<const mapped_names> certificate_names{};  // null unless the two differ

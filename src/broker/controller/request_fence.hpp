@@ -20,6 +20,7 @@ enum class fence_rule : std::uint8_t {
   shared,       // different clients can use the keys at the same time
   exclusive,    // one client uses them, through one connection at a time
   transaction,  // the same, and an open connection does not prove that the client still waits
+  completion,   // the same, but the client sends nothing else for the first key until it has retried this request
 };
 
 enum class fence_verdict : std::uint8_t {

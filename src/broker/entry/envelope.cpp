@@ -61,6 +61,7 @@ std::vector<std::byte> encode_stamp(const shard_state& shard, const request_stam
   message.arrived_ns = stamp.arrived.time_since_epoch().count();
   message.sent_after_ns = stamp.sent_after.time_since_epoch().count();
   message.is_rechecked = stamp.is_rechecked;
+  message.follows_no_error = stamp.follows_no_error;
   return protocol::encode_message(message, 0);
 }
 
@@ -73,8 +74,12 @@ std::optional<fenced_request> decode_stamp(const protocol::envelope_request& env
   const auto time_of = [](std::int64_t ns) {
     return time_point(duration(std::clamp(ns, INT64_MIN / 4, INT64_MAX / 4)));
   };
-  const request_stamp stamp{static_cast<std::uint64_t>(m->connection), static_cast<std::uint64_t>(m->sequence),
-                            time_of(m->arrived_ns), time_of(m->sent_after_ns), m->is_rechecked};
+  const request_stamp stamp{static_cast<std::uint64_t>(m->connection),
+                            static_cast<std::uint64_t>(m->sequence),
+                            time_of(m->arrived_ns),
+                            time_of(m->sent_after_ns),
+                            m->is_rechecked,
+                            m->follows_no_error};
   return fenced_request{.stamp = stamp, .term = raft_term{m->controller_epoch}};
 }
 

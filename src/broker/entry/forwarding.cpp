@@ -261,6 +261,7 @@ void forwarding::on_response_lost(number n, passed p) {
 
 void forwarding::refuse(number n, passed p) {
   forget(n, *p.r);
+  if (auto* c = p.r->client()) c->has_forwarding_error = true;
   p.r->refuse();
   p.entry->handle(std::move(p.r));
 }

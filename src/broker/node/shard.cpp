@@ -42,8 +42,9 @@ shard_id shard::id() const noexcept { return state_->id(); }
 void shard::open_connection(connection_info info, now_t now) {
   set_now(now);
   const auto id = info.id;
-  const auto [at, added] =
-      state_->connections.emplace(id, connection{.info = std::move(info), .send_times = send_time_bound(now.steady)});
+  const auto [at, added] = state_->connections.emplace(id, connection{.info = std::move(info),
+                                                                      .send_times = send_time_bound(now.steady),
+                                                                      .all_send_times = send_time_bound(now.steady)});
   JD_ASSERT(added, id.value());
   meet_client(*state_, at->second);
   ++state_->activity.accepted;

@@ -49,6 +49,33 @@ TEST_F(outdated_requests, a_late_end_txn_does_not_commit_the_next_transaction) {
   EXPECT_EQ(stored->state, metadata::transaction_state::ongoing);
 }
 
+TEST_F(outdated_requests, a_producer_follows_its_coordinator_to_an_idle_connection_and_back) {
+  ASSERT_NO_FATAL_FAILURE(init_producer(far));
+  for (const auto& [from, to] : {std::pair(near, far), std::pair(far, near), std::pair(near, far)}) {
+    wait();
+    ask<protocol::metadata_response>(to, 0, 12, protocol::metadata_request{});
+    wait();
+    ASSERT_EQ(begin_at(from), error_code::none);
+    ASSERT_EQ(end_at(from), error_code::none);
+    wait();
+    ASSERT_EQ(begin_at(from), error_code::none);
+    EXPECT_EQ(end_at(to), error_code::none);
+  }
+}
+
+TEST_F(outdated_requests, a_late_end_txn_is_rejected_if_an_error_sent_the_producer_there_and_it_returned) {
+  ASSERT_NO_FATAL_FAILURE(init_producer(near));
+  ASSERT_EQ(begin_at(far), error_code::none);
+  wait();
+  ASSERT_EQ(begin_at(near), error_code::not_coordinator);
+  wait();
+  ASSERT_EQ(begin_at(near), error_code::none);
+  ASSERT_EQ(end_at(near), error_code::none);
+  wait();
+  ASSERT_EQ(begin_at(near), error_code::none);
+  EXPECT_EQ(end_at(far), error_code::not_coordinator);
+}
+
 TEST_F(outdated_requests, a_late_commit_from_a_closed_connection_does_not_rewind_the_group) {
   ASSERT_NO_FATAL_FAILURE(make_topic("t"));
   for (const auto late : {far, *leader()}) {
