@@ -21,10 +21,7 @@ struct request_stamp {
   time_point sent_after{};
   // The request was rejected once, and its connection stayed open afterwards.
   bool is_rechecked = false;
-  // Of an EndTxn: the broker has failed no request of this connection since the previous one.
-  bool follows_no_error = false;
-  // Replaces `sent_after` for the second attempt. Only the broker uses it.
-  time_point rechecked_sent_after{};
+  bool is_never_retried = false;  // by its client (entry/kafkajs.hpp)
 };
 
 // Estimates when a connection's requests were sent. A request that follows a silence may be a retransmission from a

@@ -30,15 +30,8 @@ bool may_supersede(const key_use& last, fence_rule rule, const request_stamp& st
   }
   if (last.connection == stamp.connection) return last.sequence > stamp.sequence;
   if (rule == fence_rule::shared) return last.arrived > stamp.sent_after;
-  return last.executed > (stamp.is_rechecked && rule == fence_rule::exclusive ? stamp.arrived : stamp.sent_after);
-}
-
-// Records the completions of `key` that may be the retry of another one.
-fence_key retries_of(fence_key key) { return ~key; }
-
-// A client retries on another connection, or returns to this one after an error had sent it away.
-bool may_be_retry(const std::optional<request_stamp>& stamp, const key_use* previous) {
-  return !stamp || !stamp->follows_no_error || previous == nullptr || previous->connection != stamp->connection;
+  const bool is_awaited = stamp.is_rechecked && (rule == fence_rule::exclusive || stamp.is_never_retried);
+  return last.executed > (is_awaited ? stamp.arrived : stamp.sent_after);
 }
 
 }  // namespace
@@ -98,16 +91,10 @@ bool request_fence::is_outdated(const fenced_request& r, const request_stamp& st
   if ((may_be_retransmitted ? stamp.sent_after : stamp.arrived) + client_timeout_min < history_start) return true;
   const auto* end = r.superseded_by ? history_->find(*r.superseded_by) : nullptr;
   if (end != nullptr && end->executed > stamp.arrived + client_timeout_min) return true;
-  const auto is_superseded = [&](fence_key key, fence_rule rule) {
+  return std::ranges::any_of(r.keys, [&](fence_key key) {
     const auto* last = history_->find(key);
-    return last != nullptr && may_supersede(*last, rule, stamp, now);
-  };
-  // Without a possible retry, the client has only followed its coordinator to an idle connection. KafkaJS does that in
-  // the middle of a transaction, and cannot recover from an error.
-  const bool has_moved = r.rule == fence_rule::completion && stamp.is_rechecked && stamp.sent_after >= history_start &&
-                         !is_superseded(retries_of(r.keys.front()), r.rule);
-  const auto rule = has_moved ? fence_rule::exclusive : r.rule;
-  return std::ranges::any_of(r.keys, [&](fence_key key) { return is_superseded(key, rule); });
+    return last != nullptr && may_supersede(*last, r.rule, stamp, now);
+  });
 }
 
 fence_verdict request_fence::admit(const fenced_request& r, time_point now) {
@@ -120,8 +107,6 @@ fence_verdict request_fence::admit(const fenced_request& r, time_point now) {
   }
   const key_use use = r.stamp ? key_use{r.stamp->connection, r.stamp->sequence, r.stamp->arrived, now}
                               : key_use{.arrived = now, .executed = now};
-  if (r.rule == fence_rule::completion && may_be_retry(r.stamp, history_->find(r.keys.front())))
-    history_->record(retries_of(r.keys.front()), use, now);
   for (const auto key : r.keys) {
     // Concurrent requests are admitted out of order, and the latest arrival must not be forgotten.
     const auto* last = r.rule == fence_rule::shared ? history_->find(key) : nullptr;

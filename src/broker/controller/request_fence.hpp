@@ -20,7 +20,6 @@ enum class fence_rule : std::uint8_t {
   shared,       // different clients can use the keys at the same time
   exclusive,    // one client uses them, through one connection at a time
   transaction,  // the same, and an open connection does not prove that the client still waits
-  completion,   // the same, but the client sends nothing else for the first key until it has retried this request
 };
 
 enum class fence_verdict : std::uint8_t {
@@ -30,7 +29,7 @@ enum class fence_verdict : std::uint8_t {
 };
 
 struct fenced_request {
-  // Of the active controller's clock. Absent if the request was not forwarded, or came from an older broker.
+  // Of the active controller's clock. Absent if the request was not forwarded with a stamp.
   std::optional<request_stamp> stamp{};
   // The controller epoch that the stamp was translated for. Absent if the request arrived at this node.
   std::optional<raft_term> term{};

@@ -48,7 +48,6 @@ bool is_group_heartbeat(protocol::api_key key) {
 void dispatch(request_ptr r, const api_entry& entry) {
   auto* from = r->client();
   if (from == nullptr) return;
-  from->all_send_times.on_request(r->home().now.steady);
   if (is_group_heartbeat(r->api().key)) from->has_group_heartbeats = true;
   if (!survives_reconnect(r->api().key)) from->must_stay_open = true;
   if (r->api().key == protocol::api_key::txn_offset_commit) from->has_transactions = true;

@@ -61,7 +61,7 @@ std::vector<std::byte> encode_stamp(const shard_state& shard, const request_stam
   message.arrived_ns = stamp.arrived.time_since_epoch().count();
   message.sent_after_ns = stamp.sent_after.time_since_epoch().count();
   message.is_rechecked = stamp.is_rechecked;
-  message.follows_no_error = stamp.follows_no_error;
+  message.is_never_retried = stamp.is_never_retried;
   return protocol::encode_message(message, 0);
 }
 
@@ -79,7 +79,7 @@ std::optional<fenced_request> decode_stamp(const protocol::envelope_request& env
                             time_of(m->arrived_ns),
                             time_of(m->sent_after_ns),
                             m->is_rechecked,
-                            m->follows_no_error};
+                            m->is_never_retried};
   return fenced_request{.stamp = stamp, .term = raft_term{m->controller_epoch}};
 }
 

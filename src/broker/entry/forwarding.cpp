@@ -18,6 +18,7 @@
 #include "jackdaw/protocol/messages/join_group.hpp"
 #include "jackdaw/protocol/messages/leave_group.hpp"
 #include "jackdaw/protocol/registry_inquiry.hpp"
+#include "kafkajs.hpp"
 #include "member/cluster_member.hpp"
 #include "shard_calls.hpp"
 
@@ -88,11 +89,11 @@ void withdraw_join(shard_state& shard, const request& r) {
 
 // Requests after which a client has to look for another coordinator when this broker stops. Clients do so if they are
 // told while they are connected; some that only see the connection break wait for ever (kafka-python 3.0). Requests
-// about all groups are answered: this broker coordinates none by then. So is LeaveGroup, which a client wouldn't repeat
-// elsewhere.
+// about all groups are answered: this broker coordinates none by then. So are LeaveGroup and other requests that a
+// client would not repeat elsewhere.
 bool is_for_named_coordinator(const request& r, const api_entry& entry) {
   return entry.by == answerer::coordinator && entry.callers == audience::clients && entry.answer_own_part == nullptr &&
-         entry.key != protocol::api_key::leave_group && r.came_directly();
+         entry.key != protocol::api_key::leave_group && r.came_directly() && !is_never_retried(r);
 }
 
 }  // namespace
@@ -254,14 +255,14 @@ void forwarding::on_response_lost(number n, passed p) {
     p.give_up = shard_.now.steady + controller_wait_max;
     return retry(n, std::move(p));
   }
-  if (p.entry->is_idempotent || is_idempotent_registry_call(*p.r)) return retry(n, std::move(p));
+  if (p.entry->is_idempotent || p.stamp.is_never_retried || is_idempotent_registry_call(*p.r))
+    return retry(n, std::move(p));
   if (outage_.since()) require_full_heartbeat(*p.r);
   refuse(n, std::move(p));
 }
 
 void forwarding::refuse(number n, passed p) {
   forget(n, *p.r);
-  if (auto* c = p.r->client()) c->has_forwarding_error = true;
   p.r->refuse();
   p.entry->handle(std::move(p.r));
 }

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "forwarding.hpp"
+#include "kafkajs.hpp"
 #include "request_checks.hpp"
 
 namespace jackdaw::broker {
@@ -29,14 +30,12 @@ request_stamp forwarding::stamp_of(number n, const request& r, const api_entry& 
   // Other reads have no sequence, and may overtake a change that is being rechecked.
   const bool is_ordered = is_fenced || entry.key == protocol::api_key::offset_fetch;
   const auto arrived = is_fenced ? shard_.held.arrival_time(now) : now;
-  request_stamp stamp{mix_hash(here, r.connection()), is_ordered ? ++c->last_sequence : 0, arrived,
-                      is_fenced ? std::min(arrived, c->send_times.on_request(now)) : now};
-  stamp.rechecked_sent_after = stamp.sent_after;
-  if (entry.key == protocol::api_key::end_txn) {
-    stamp.follows_no_error = !std::exchange(c->has_forwarding_error, false);
-    stamp.rechecked_sent_after = std::min(arrived, c->all_send_times.on_request(now));
-  }
-  return stamp;
+  return {mix_hash(here, r.connection()),
+          is_ordered ? ++c->last_sequence : 0,
+          arrived,
+          is_fenced ? std::min(arrived, c->send_times.on_request(now)) : now,
+          false,
+          is_never_retried(r)};
 }
 
 bool forwarding::awaits_recheck(const connection& c) const {
@@ -48,7 +47,6 @@ bool forwarding::awaits_recheck(const connection& c) const {
 void forwarding::on_outdated(number n, passed p) {
   if (p.stamp.is_rechecked || has_stopped_ || p.r->client() == nullptr) return refuse(n, std::move(p));
   p.stamp.is_rechecked = true;
-  p.stamp.sent_after = p.stamp.rechecked_sent_after;
   if (!awaits_recheck(*p.r->client()))
     p.timer = shard_.timers.schedule(shard_.now.steady + close_delay_max, [this, n] { recheck(n); });
   rechecking_.emplace(n, std::move(p));

@@ -11,4 +11,4 @@ fields
   arrived_ns: int64
   sent_after_ns: int64
   is_rechecked: boolean
-  follows_no_error: boolean tag 0
+  is_never_retried: boolean tag 0

@@ -23,9 +23,9 @@ class outdated_requests : public forwarding {
     begin.group_id = "g";
   }
   error_code begin_at(broker_id at) {
-    return ask<protocol::add_offsets_to_txn_response>(at, 0, 3, begin)->body.error_code;
+    return ask<protocol::add_offsets_to_txn_response>(at, 0, version, begin)->body.error_code;
   }
-  error_code end_at(broker_id at) { return ask<protocol::end_txn_response>(at, 0, 3, end)->body.error_code; }
+  error_code end_at(broker_id at) { return ask<protocol::end_txn_response>(at, 0, version, end)->body.error_code; }
   void commit_at(broker_id at, std::int64_t next) {
     const auto response = ask<protocol::offset_commit_response>(at, 0, 8, commit("g", "t", next));
     EXPECT_EQ(response->body.topics.at(0).partitions.at(0).error_code, error_code::none);
@@ -34,7 +34,43 @@ class outdated_requests : public forwarding {
 
   protocol::add_offsets_to_txn_request begin;
   protocol::end_txn_request end;
+  std::int16_t version = 3;
 };
+
+class kafkajs_transaction : public outdated_requests {
+ protected:
+  void begin_first() {
+    version = 1;
+    ASSERT_NO_FATAL_FAILURE(init_producer(far));
+    ASSERT_EQ(begin_at(far), error_code::none);
+  }
+};
+
+TEST_F(kafkajs_transaction, follows_its_coordinator_to_idle_connections) {
+  ASSERT_NO_FATAL_FAILURE(begin_first());
+  ASSERT_EQ(begin_at(near), error_code::none);
+  for (const auto at : {far, near}) {
+    wait();
+    EXPECT_EQ(end_at(at), error_code::none);
+    wait();
+    EXPECT_EQ(begin_at(at == far ? near : far), error_code::none);
+  }
+}
+
+TEST_F(kafkajs_transaction, completes_at_a_broker_that_is_shutting_down) {
+  ASSERT_NO_FATAL_FAILURE(begin_first());
+  cluster.stop(far);
+  cluster.run_for(std::chrono::milliseconds(300));
+  EXPECT_EQ(end_at(far), error_code::none);
+}
+
+TEST_F(kafkajs_transaction, completes_if_the_controller_crashes) {
+  ASSERT_NO_FATAL_FAILURE(begin_first());
+  const auto response = client.send<protocol::end_txn_response>(far, 0, version, end);
+  cluster.kill(*leader(), crash_kind::process);
+  ASSERT_TRUE(cluster.run_until([&] { return response->arrived; }));
+  EXPECT_EQ(response->body.error_code, error_code::none);
+}
 
 TEST_F(outdated_requests, a_late_end_txn_does_not_commit_the_next_transaction) {
   ASSERT_NO_FATAL_FAILURE(init_producer(far));
@@ -47,33 +83,6 @@ TEST_F(outdated_requests, a_late_end_txn_does_not_commit_the_next_transaction) {
   const auto* stored = cluster.state(*leader()).groups()->groups().committed().transactions().find("tx");
   ASSERT_NE(stored, nullptr);
   EXPECT_EQ(stored->state, metadata::transaction_state::ongoing);
-}
-
-TEST_F(outdated_requests, a_producer_follows_its_coordinator_to_an_idle_connection_and_back) {
-  ASSERT_NO_FATAL_FAILURE(init_producer(far));
-  for (const auto& [from, to] : {std::pair(near, far), std::pair(far, near), std::pair(near, far)}) {
-    wait();
-    ask<protocol::metadata_response>(to, 0, 12, protocol::metadata_request{});
-    wait();
-    ASSERT_EQ(begin_at(from), error_code::none);
-    ASSERT_EQ(end_at(from), error_code::none);
-    wait();
-    ASSERT_EQ(begin_at(from), error_code::none);
-    EXPECT_EQ(end_at(to), error_code::none);
-  }
-}
-
-TEST_F(outdated_requests, a_late_end_txn_is_rejected_if_an_error_sent_the_producer_there_and_it_returned) {
-  ASSERT_NO_FATAL_FAILURE(init_producer(near));
-  ASSERT_EQ(begin_at(far), error_code::none);
-  wait();
-  ASSERT_EQ(begin_at(near), error_code::not_coordinator);
-  wait();
-  ASSERT_EQ(begin_at(near), error_code::none);
-  ASSERT_EQ(end_at(near), error_code::none);
-  wait();
-  ASSERT_EQ(begin_at(near), error_code::none);
-  EXPECT_EQ(end_at(far), error_code::not_coordinator);
 }
 
 TEST_F(outdated_requests, a_late_commit_from_a_closed_connection_does_not_rewind_the_group) {

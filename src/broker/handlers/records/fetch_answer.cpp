@@ -3,13 +3,13 @@
 #include <utility>
 
 #include "context/node_pools.hpp"
+#include "entry/kafkajs.hpp"
 #include "fetch_operation.hpp"
 #include "handlers/handlers.hpp"
 #include "handlers/leader_hints.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/log/aborted_order.hpp"
 #include "jackdaw/log/empty_batches.hpp"
-#include "kafkajs.hpp"
 
 namespace jackdaw::broker {
 

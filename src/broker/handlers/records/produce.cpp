@@ -4,6 +4,7 @@
 
 #include "entry/forwarding.hpp"
 #include "entry/group_coordinators.hpp"
+#include "entry/kafkajs.hpp"
 #include "handlers/cluster_view.hpp"
 #include "handlers/handlers.hpp"
 #include "handlers/leader_hints.hpp"
@@ -12,7 +13,6 @@
 #include "jackdaw/protocol/messages/produce.hpp"
 #include "jackdaw/protocol/software_name.hpp"
 #include "jackdaw/writeback/device.hpp"
-#include "kafkajs.hpp"
 #include "partitions/requests/partition_jobs.hpp"
 #include "produce_batches.hpp"
 #include "produce_relay.hpp"

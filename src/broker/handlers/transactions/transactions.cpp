@@ -305,7 +305,7 @@ void end_transaction(request_ptr r, const protocol::end_txn_request& asked, prod
   core.version = r->version() >= end_version_new_epoch ? coordinator::epoch_per_transaction : std::int16_t{0};
   core.new_id = new_id;
   fence_transaction(*r, core.claim);
-  fence_by(*r, fence_rule::completion, key_of_producer(*r, "end", core.claim));
+  r->fencing().keys.push_back(key_of_producer(*r, "end", core.claim));
   ask_of<&coordinator::group_coordinator::transactions, producer_answer>(
       std::move(r),
       [core = std::move(core)](transaction_requests& decider, waiter w, now_t now, coordinator_effects& out) mutable {

@@ -1,0 +1,23 @@
+// Recognizes KafkaJS, whose bugs the broker works around: they lose records, expose aborted ones or block a producer.
+#pragma once
+
+#include "request.hpp"
+
+namespace jackdaw::broker {
+
+// KafkaJS reports no software name, so only its API versions identify it: it sends ApiVersions v2, and only on its
+// first connection. librdkafka starts each connection with v0 or v3.
+inline bool has_kafkajs_handshake(const request& r) {
+  const auto* from = r.client();
+  return from != nullptr && from->api_versions_version.value_or(2) == 2;
+}
+
+// KafkaJS looks up the coordinator before each of these requests, and retries neither. After a failed EndTxn, it sends
+// nothing more in that epoch, so a late one cannot complete a later transaction. Older sarama does retry.
+inline bool is_never_retried(const request& r) {
+  const auto key = r.api().key;
+  return (key == protocol::api_key::end_txn || key == protocol::api_key::add_offsets_to_txn) && r.version() == 1 &&
+         has_kafkajs_handshake(r) && r.client_id() != "sarama";
+}
+
+}  // namespace jackdaw::broker
