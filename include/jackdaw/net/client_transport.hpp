@@ -5,6 +5,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <limits>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -56,6 +57,8 @@ class client_transport {
   virtual void send_to_bootstrap_server(raw_request request, std::size_t /*index*/) {
     send(std::move(request), broker_id{});
   }
+  // The position of a bootstrap server that has an established connection, if any.
+  virtual std::optional<std::size_t> connected_bootstrap_server() const noexcept { return std::nullopt; }
   // Fails the pending requests, and closes their connections.
   virtual void abandon_requests() {}
 };

@@ -95,22 +95,6 @@ std::string cluster_id_in(const registry_transport::response& response) {
   return clusters == nullptr ? std::string() : text_at(*clusters, "kafka-cluster");
 }
 
-// Prefers the broker that reported the port, and then a server that is known to be up.
-std::string registry_host(net::client& client, const net::endpoint& described) {
-  const auto& bootstrap = client.options().bootstrap;
-  if (std::ranges::count(bootstrap, described) != 0) return described.host;
-  for (const auto& broker : client.metadata().brokers()) {
-    if (std::ranges::count(bootstrap, broker.at) != 0) return broker.at.host;
-  }
-  // The bootstrap servers are aliases, so Metadata does not show which of them are up.
-  const auto is_up = [&client](const net::endpoint& server) {
-    auto options = client.options();
-    options.bootstrap = {server};
-    return net::client(std::move(options)).refresh_metadata(std::vector<std::string>{}).has_value();
-  };
-  return std::find_if(bootstrap.begin(), std::prev(bootstrap.end()), is_up)->host;
-}
-
 class discovered_registry final : public registry_transport {
  public:
   discovered_registry(std::unique_ptr<context> cluster, bool is_cluster_specified, bool requires_tls,
@@ -179,7 +163,7 @@ class discovered_registry final : public registry_transport {
     if (listener != broker.registries.end()) server_ = *listener;
     accepts_unidentified_ = broker.registries.empty() ||
                             std::ranges::count(broker.registries, default_registry_port, &net::web_address::port) != 0;
-    server_.host = registry_host(client, broker.in_metadata);
+    server_.host = client.bootstrap_server().host;
   }
 
   // Jackdaw's registry rejects the probe with status 421 if none of its brokers advertises one of these addresses.

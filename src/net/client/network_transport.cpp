@@ -24,6 +24,7 @@ class network_transport final : public client_transport {
   bool is_idle() const noexcept override;
   std::size_t attempts_for_any_broker() const noexcept override;
   void send_to_bootstrap_server(raw_request request, std::size_t index) override;
+  std::optional<std::size_t> connected_bootstrap_server() const noexcept override;
   void abandon_requests() override;
 
  private:
@@ -93,6 +94,16 @@ void network_transport::send(raw_request request, broker_id to) {
 void network_transport::send_to_bootstrap_server(raw_request request, std::size_t index) {
   client_link* on = open(options_.bootstrap.at(index), request.lane);
   on->send(std::move(request), clock::now());
+}
+
+// The oldest connection comes first, as for a request to any broker.
+std::optional<std::size_t> network_transport::connected_bootstrap_server() const noexcept {
+  const auto& servers = options_.bootstrap;
+  for (const auto& c : connections_) {
+    const auto server = std::ranges::find(servers, c->at());
+    if (c->is_ready() && server != servers.end()) return static_cast<std::size_t>(server - servers.begin());
+  }
+  return std::nullopt;
 }
 
 void network_transport::abandon_requests() {
