@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "jackdaw/base/mountinfo.hpp"
 #include "jackdaw/base/text.hpp"
 
 namespace jackdaw::app {
@@ -14,20 +15,6 @@ using text_reader = std::function<std::string(const std::string&)>;
 
 bool lists(std::string_view list, char between, std::string_view word) {
   return std::ranges::count(split(list, between), word) != 0;
-}
-
-// A path of mountinfo, which writes blanks and backslashes as \040 and \134. The root is the empty text.
-std::string mounted_path(std::string_view text) {
-  std::string path;
-  for (std::size_t i = 0; i < text.size(); ++i) {
-    unsigned code = static_cast<unsigned char>(text[i]);
-    if (text[i] == '\\' && i + 3 < text.size()) {
-      std::from_chars(text.data() + i + 1, text.data() + i + 4, code, 8);
-      i += 3;
-    }
-    path += static_cast<char>(code);
-  }
-  return path == "/" ? "" : path;
 }
 
 struct membership {
@@ -50,18 +37,16 @@ membership membership_of(std::string_view controller, std::string_view groups) {
 }
 
 // The directories of the process's group and of all groups above it that can be seen.
-std::vector<std::string> directories_of(std::string_view controller, const membership& own, std::string_view mounts) {
-  constexpr std::size_t root_field = 3;
-  constexpr std::size_t fields_min = 10;
+std::vector<std::string> directories_of(std::string_view controller, const membership& own,
+                                        const std::vector<mount_entry>& mounts) {
+  const auto without_slash = [](const std::string& path) { return path == "/" ? "" : path; };
   std::vector<std::string> found;
   std::vector<std::string> others;
-  for (const auto line : split(mounts, '\n')) {
-    const auto fields = split(line, ' ');
-    if (fields.size() < fields_min) continue;
-    const auto type = fields[fields.size() - 3];  // before the source and the file system's options
-    if (own.is_v1 ? type != "cgroup" || !lists(fields.back(), ',', controller) : type != "cgroup2") continue;
-    const auto root = mounted_path(fields[root_field]);
-    const auto point = mounted_path(fields[root_field + 1]);
+  for (const auto& mount : mounts) {
+    if (mount.type != (own.is_v1 ? "cgroup" : "cgroup2")) continue;
+    if (own.is_v1 && !lists(mount.super_options, ',', controller)) continue;
+    const auto root = without_slash(mount.root);
+    const auto point = without_slash(mount.mount_point);
     if (!(own.path + '/').starts_with(root + '/') || lists(own.path.substr(root.size()), '/', "..")) {
       others.push_back(point);
       continue;
@@ -111,7 +96,7 @@ std::optional<std::uint64_t> memory_in(const std::string& directory, bool is_v1,
 
 control_group_limits find_control_group_limits(const text_reader& text_of) {
   const auto groups = text_of("/proc/self/cgroup");
-  const auto mounts = text_of("/proc/self/mountinfo");
+  const auto mounts = parse_mountinfo(text_of("/proc/self/mountinfo"));
   const auto lowest = [&](std::string_view controller, auto limit_of) {
     const auto own = membership_of(controller, groups);
     std::optional<std::uint64_t> least;

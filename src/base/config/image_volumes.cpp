@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "image.hpp"
+#include "jackdaw/base/mountinfo.hpp"
 #include "text.hpp"
 
 namespace jackdaw::config_loader {
@@ -29,23 +30,20 @@ struct mount_point {
   bool is_volume = false;     // of the engine, as opposed to a bind mount or a tmpfs
 };
 
-// proc(5): the fourth field is the mounted folder within its file system, the fifth the mount point.
 std::vector<mount_point> mount_points(read_file_function read_file) {
   std::vector<mount_point> mounts;
   const auto text = read_file("/proc/self/mountinfo");
   if (!text) return mounts;
-  for (const auto line : config_text::split(*text, '\n')) {
-    const auto fields = config_text::split(line, ' ');
-    if (fields.size() < 5) continue;
-    auto folders = config_text::split(fields[3], '/');
+  for (const auto& mount : parse_mountinfo(*text)) {
+    auto folders = config_text::split(mount.root, '/');
     const bool is_volume = folders.size() > 1 && folders.back() == "_data";
     if (is_volume) folders.pop_back();
     // Docker and Podman use volumes/ID/_data, containerd uses volumes/ID, and CRI-O uses userdata/mounts/PATH.
     const bool has_id = folders.back().size() == 64 &&
                         folders.back().find_first_not_of("0123456789abcdef") == std::string_view::npos &&
                         (is_volume || (folders.size() > 1 && folders[folders.size() - 2] == "volumes"));
-    const bool is_anonymous = has_id || fields[3].find("/userdata/mounts/") != std::string_view::npos;
-    mounts.push_back({std::string(fields[4]), is_anonymous, is_volume});
+    const bool is_anonymous = has_id || mount.root.contains("/userdata/mounts/");
+    mounts.push_back({mount.mount_point, is_anonymous, is_volume});
   }
   return mounts;
 }
