@@ -25,7 +25,7 @@ include(cmake/dependencies.cmake)
 
 # One library per module. src/layers.txt says which modules it links, and LINKS adds third-party libraries.
 jackdaw_module(base         LINKS Boost::headers PkgConfig::ISAL fmt::fmt)
-target_link_libraries(jackdaw_base PRIVATE Boost::url)
+target_link_libraries(jackdaw_base PRIVATE Boost::url OpenSSL::Crypto)
 jackdaw_module(metrics      LINKS PkgConfig::ZLIB)
 jackdaw_module(audit        LINKS Boost::json)
 jackdaw_module(protocol     LINKS PkgConfig::ZSTD PkgConfig::LZ4 PkgConfig::ZLIB ${SNAPPY_LIBRARY})

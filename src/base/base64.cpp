@@ -1,47 +1,45 @@
 #include "jackdaw/base/base64.hpp"
 
+#include <openssl/evp.h>
+
 #include <algorithm>
-#include <array>
-#include <cstdint>
 
 namespace jackdaw {
 namespace {
 
-constexpr std::string_view base64_alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
+constexpr bool is_base64_digit(char c) noexcept {
+  return (c >= 'A' && c <= 'Z') || (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '+' || c == '/';
+}
 
-// Indexed by character; 64 for one that is not in the alphabet.
-constexpr auto base64_digits = [] {
-  std::array<std::uint8_t, 256> digits{};
-  digits.fill(64);
-  for (std::uint8_t i = 0; i < 64; ++i) digits[static_cast<unsigned char>(base64_alphabet[i])] = i;
-  return digits;
-}();
+// OpenSSL's sizes are of type int, so this passes whole groups in pieces. `out` has space for the result.
+bool convert_base64(int (*convert)(unsigned char*, const unsigned char*, int), std::string_view in, std::string& out) {
+  constexpr std::size_t piece_bytes = 12 << 16;
+  for (auto* to = reinterpret_cast<unsigned char*>(out.data()); !in.empty();) {
+    const auto size = std::min(in.size(), piece_bytes);
+    const int written = convert(to, reinterpret_cast<const unsigned char*>(in.data()), static_cast<int>(size));
+    if (written < 0) return false;
+    to += written;
+    in.remove_prefix(size);
+  }
+  return true;
+}
 
 }  // namespace
 
 std::string to_base64(std::string_view bytes) {
-  std::string text((bytes.size() + 2) / 3 * 4, '=');
-  for (std::size_t i = 0; i < bytes.size(); i += 3) {
-    const std::size_t size = std::min<std::size_t>(3, bytes.size() - i);
-    std::uint32_t group = 0;
-    for (std::size_t k = 0; k < 3; ++k) group = group << 8 | (k < size ? static_cast<unsigned char>(bytes[i + k]) : 0U);
-    for (std::size_t k = 0; k <= size; ++k) text[i / 3 * 4 + k] = base64_alphabet[group >> (18 - 6 * k) & 63];
-  }
+  std::string text((bytes.size() + 2) / 3 * 4, '\0');
+  convert_base64(EVP_EncodeBlock, bytes, text);  // also writes the string's terminating NUL
   return text;
 }
 
 std::optional<std::string> from_base64(std::string_view text) {
-  const std::size_t size = text.find_last_not_of('=') + 1;  // npos + 1 is 0
-  if (text.size() % 4 != 0 || text.size() - size > 2) return std::nullopt;
-  std::string bytes(size * 3 / 4, '\0');
-  std::uint32_t bits = 0;
-  for (std::size_t i = 0; i < size; ++i) {
-    const std::uint32_t digit = base64_digits[static_cast<unsigned char>(text[i])];
-    if (digit == 64) return std::nullopt;
-    bits = bits << 6 | digit;
-    // Each character but the first of a group completes a byte.
-    if (i % 4 != 0) bytes[i - i / 4 - 1] = static_cast<char>(bits >> (6 - 2 * (i % 4)));
-  }
+  const auto digits = text.substr(0, text.find_last_not_of('=') + 1);  // npos + 1 is 0
+  if (text.size() % 4 != 0 || text.size() - digits.size() > 2) return std::nullopt;
+  // OpenSSL would ignore whitespace at the ends, and read '=' as zero in any position. Counting has no branches.
+  if (std::ranges::count_if(digits, is_base64_digit) != std::ssize(digits)) return std::nullopt;
+  std::string bytes(text.size() / 4 * 3, '\0');
+  if (!convert_base64(EVP_DecodeBlock, text, bytes)) return std::nullopt;
+  bytes.resize(digits.size() * 3 / 4);
   return bytes;
 }
 

@@ -49,6 +49,17 @@ TEST(base64, decoders_differ_only_in_alphabet_and_padding) {
   }
 }
 
+TEST(base64, converts_input_of_several_pieces) {
+  std::string bytes;
+  std::string text;
+  for (int i = 0; i < 400'000; ++i) {
+    bytes += "foobar";
+    text += "Zm9vYmFy";
+  }
+  EXPECT_TRUE(to_base64(bytes + 'f') == text + "Zg==");
+  EXPECT_TRUE(from_base64(text + "Zg==") == bytes + 'f');
+}
+
 TEST(base64, a_uuid_has_one_text_form) {
   const uuid id{0xfbffbf0000000000, 1};
   EXPECT_EQ(to_string(id), "-_-_AAAAAAAAAAAAAAAAAQ");
