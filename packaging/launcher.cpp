@@ -68,6 +68,8 @@ int main(int argc, char** argv) {
   name_system_authorities();
   // Old PKCS #12 files need the provider "legacy", and the system's is made for another OpenSSL.
   override_variable("OPENSSL_MODULES", lib.c_str());
+  // The system's iconv modules, if it has any, are made for another glibc.
+  override_variable("GCONV_PATH", (lib + "/gconv").c_str());
   // `jackdaw dev` looks for jackdawd in this directory. Its own /proc/self/exe is the loader.
   ::setenv("JACKDAW_LAUNCHER", self.c_str(), 1);
 

@@ -1,8 +1,12 @@
 #include "jackdaw/base/text_file.hpp"
 
+#include <iconv.h>
+
 #include <algorithm>
-#include <boost/locale/utf.hpp>
-#include <iterator>
+#include <array>
+#include <cerrno>
+#include <memory>
+#include <utility>
 
 #include "jackdaw/base/utf8.hpp"
 
@@ -10,111 +14,120 @@ namespace jackdaw {
 namespace {
 
 using namespace std::string_view_literals;
-namespace utf = boost::locale::utf;
 
-constexpr auto utf8_mark = "\xef\xbb\xbf"sv;
-constexpr auto utf16_little_mark = "\xff\xfe"sv;
-constexpr auto utf16_big_mark = "\xfe\xff"sv;
-constexpr auto utf32_little_mark = "\xff\xfe\0\0"sv;
-constexpr auto utf32_big_mark = "\0\0\xfe\xff"sv;
+constexpr std::array iconv_names{"UTF-8", "UTF-16LE", "UTF-16BE", "CP1252", "ISO-8859-1"};  // by text_encoding
 
-// For the bytes 0x80 to 0x9f; the five bytes without a character stand for their own numbers, as in browsers.
-constexpr std::u16string_view windows_1252_characters = u"€\x81‚ƒ„…†‡ˆ‰Š‹Œ\x8dŽ\x8f\x90‘’“”•–—˜™š›œ\x9džŸ";
-static_assert(windows_1252_characters.size() == 32);
+constexpr std::pair<std::string_view, text_encoding> byte_order_marks[] = {
+    {"\xef\xbb\xbf", text_encoding::utf8}, {"\xff\xfe", text_encoding::utf16le}, {"\xfe\xff", text_encoding::utf16be}};
 
-error no_text(const std::string& found) { return fail(errc::invalid_argument, found + "; save it as UTF-8 text"); }
-
-// Without a mark UTF-16 shows by characters of ASCII at the beginning, each beside a byte 0.
-bool begins_as_utf16(std::string_view bytes, std::size_t zero_at) {
-  const std::size_t characters = std::min<std::size_t>(bytes.size() / 2, 4);
-  for (std::size_t i = 0; i < characters; ++i) {
-    const char c = bytes[2 * i + 1 - zero_at];
-    const bool is_written = (c >= ' ' && c <= '~') || c == '\t' || c == '\r' || c == '\n';
-    if (!is_written || bytes[2 * i + zero_at] != 0) return false;
-  }
-  return characters >= 2;
+error invalid_text(const std::string& problem) {
+  return fail(errc::invalid_argument, problem + "; save it as UTF-8 text");
 }
 
-std::string line_in_utf8(std::string_view line, code_page otherwise) {
-  if (is_utf8(line)) return std::string(line);
-  std::string out;
-  for (const char c : line) {
-    utf::code_point character = static_cast<unsigned char>(c);
-    if (otherwise == code_page::windows_1252 && character >= 0x80 && character < 0xa0)
-      character = windows_1252_characters[character - 0x80];
-    utf::utf_traits<char>::encode(character, std::back_inserter(out));
+error unknown_line_encoding() { return invalid_text("is neither UTF-8 nor Windows-1252"); }
+
+// Two printable ASCII characters in UTF-16 are valid UTF-8 too, so nothing else would reject them.
+bool starts_as_unmarked_utf16(std::string_view start) {
+  const auto is_ascii_unit = [](char high, char low) { return high == 0 && low >= '\t' && low <= '~'; };
+  return start.size() >= 4 && ((is_ascii_unit(start[0], start[1]) && is_ascii_unit(start[2], start[3])) ||
+                               (is_ascii_unit(start[1], start[0]) && is_ascii_unit(start[3], start[2])));
+}
+
+result<void> append_text_line(std::string_view line, text_encoding legacy, std::string& out) {
+  if (line.contains('\0')) return invalid_text("contains a NUL byte");
+  const auto encoding = encoding_of_line(line, legacy);
+  if (!encoding) return encoding.error();
+  if (*encoding == text_encoding::utf8) {
+    out += line;
+    return {};
   }
-  return out;
+  const auto converted = append_as_utf8(line, *encoding, out);
+  if (!converted) return converted.error();
+  if (converted->is_invalid) return unknown_line_encoding();
+  return {};
 }
 
 }  // namespace
 
-result<void> unicode_decoder::find_encoding() {
-  if (held_.starts_with(utf32_little_mark) || held_.starts_with(utf32_big_mark))
-    return no_text("unsupported encoding UTF-32");
-  for (const auto& [mark, meant] : {std::pair{utf8_mark, encoding::bytes},
-                                    {utf16_little_mark, encoding::utf16_little},
-                                    {utf16_big_mark, encoding::utf16_big}}) {
-    if (held_.size() < mark.size() && mark.starts_with(held_)) return {};
-    if (!held_.starts_with(mark)) continue;
-    held_.erase(0, mark.size());
-    encoding_ = meant;
-    return {};
+result<byte_order_mark> read_byte_order_mark(std::string_view start) {
+  if (start.starts_with("\xff\xfe\0\0"sv) || start.starts_with("\0\0\xfe\xff"sv))
+    return invalid_text("unsupported encoding UTF-32");
+  for (const auto& [mark, encoding] : byte_order_marks) {
+    if (start.starts_with(mark)) return byte_order_mark{encoding, mark.size()};
   }
-  encoding_ = begins_as_utf16(held_, 1)   ? encoding::utf16_little
-              : begins_as_utf16(held_, 0) ? encoding::utf16_big
-                                          : encoding::bytes;
-  return {};
+  if (starts_as_unmarked_utf16(start)) return invalid_text("unsupported encoding UTF-16 without a byte order mark");
+  return byte_order_mark{};
 }
 
-result<void> unicode_decoder::convert(std::string& out) {
-  const std::size_t high_at = encoding_ == encoding::utf16_big ? 0 : 1;
-  const auto byte = [this](std::size_t at) { return static_cast<unsigned char>(held_[at]); };
-  std::u16string units(held_.size() / 2, 0);
-  for (std::size_t i = 0; i < units.size(); ++i)
-    units[i] = static_cast<char16_t>(byte(2 * i + high_at) << 8 | byte(2 * i + 1 - high_at));
-  auto done = units.cbegin();
-  for (auto next = done; next != units.cend(); done = next) {
-    const auto character = utf::utf_traits<char16_t>::decode(next, units.cend());
-    if (character == utf::incomplete) break;
-    if (character == utf::illegal) return no_text("invalid UTF-16: unpaired surrogate");
-    utf::utf_traits<char>::encode(character, std::back_inserter(out));
-  }
-  held_.erase(0, 2 * static_cast<std::size_t>(done - units.cbegin()));
-  return {};
+result<text_encoding> encoding_of_line(std::string_view line, text_encoding legacy) {
+  if (is_utf8(line)) return text_encoding::utf8;
+  if (legacy == text_encoding::latin_1) return legacy;  // Java defines it so, for any byte
+  // Western text rarely has three accented letters in a row, but text in other legacy encodings usually does.
+  const auto is_high = [](char c, bool) { return static_cast<unsigned char>(c) >= 0x80; };
+  if (std::search_n(line.begin(), line.end(), 3, true, is_high) != line.end()) return unknown_line_encoding();
+  return legacy;
+}
+
+result<text_conversion> append_as_utf8(std::string_view bytes, text_encoding from, std::string& out) {
+  const char* const name = iconv_names.at(std::to_underlying(from));
+  const iconv_t converter = ::iconv_open("UTF-8", name);
+  if (reinterpret_cast<std::intptr_t>(converter) == -1)
+    return invalid_text(std::string("cannot be converted, because this system has no iconv module for ") + name);
+  const std::unique_ptr<void, int (*)(iconv_t)> closer(converter, ::iconv_close);
+  // A byte of Windows-1252 needs up to three, and a code unit of UTF-16 too.
+  std::size_t space = 3 * (is_utf16(from) ? bytes.size() / 2 + 2 : bytes.size());
+  out.resize(out.size() + space);
+  char* to = out.data() + out.size() - space;
+  char* next = const_cast<char*>(bytes.data());  // iconv does not write to its input
+  std::size_t left = bytes.size();
+  const bool has_stopped = left > 0 && ::iconv(converter, &next, &left, &to, &space) == static_cast<std::size_t>(-1);
+  const bool is_invalid = has_stopped && errno != EINVAL;
+  out.resize(out.size() - space);
+  return text_conversion{bytes.size() - left, is_invalid};
 }
 
 result<void> unicode_decoder::add(std::string_view bytes, std::string& out) {
   held_ += bytes;
   if (!encoding_) {
-    if (auto found = find_encoding(); !found || !encoding_) return found;
+    // Interactive input must not wait for more bytes unless they can complete a mark.
+    const auto is_begun = [this](const auto& mark) { return mark.first != held_ && mark.first.starts_with(held_); };
+    if (std::ranges::any_of(byte_order_marks, is_begun)) return {};
+    const auto mark = read_byte_order_mark(held_);
+    if (!mark) return mark.error();
+    encoding_ = mark->encoding;
+    held_.erase(0, mark->size);
   }
-  if (encoding_ != encoding::bytes) return convert(out);
-  out += held_;
-  held_.clear();
+  if (!is_utf16()) {
+    out += held_;
+    held_.clear();
+    return {};
+  }
+  const auto converted = append_as_utf8(held_, *encoding_, out);
+  if (!converted) return converted.error();
+  if (converted->is_invalid) return invalid_text("invalid UTF-16: unpaired surrogate");
+  held_.erase(0, converted->consumed);
   return {};
 }
 
 result<void> unicode_decoder::finish(std::string& out) {
-  if (encoding_ && !held_.empty()) return no_text("invalid UTF-16: the last character is truncated");
+  if (encoding_ && !held_.empty()) return invalid_text("invalid UTF-16: the last character is truncated");
   out += held_;
   held_.clear();
   return {};
 }
 
-result<std::string> decode_text(std::string_view bytes, code_page otherwise) {
+result<std::string> decode_text(std::string_view bytes, text_encoding legacy) {
   std::string unicode;
   unicode_decoder decoder;
   if (auto added = decoder.add(bytes, unicode); !added) return added.error();
   if (auto finished = decoder.finish(unicode); !finished) return finished.error();
   std::string out;
   std::string_view rest = unicode;
-  // Line by line: an editor may have added a line in UTF-8 to a file in Latin-1.
+  // By line, so that a comment in Latin-1 cannot change a password or a path in UTF-8.
   for (std::size_t number = 1; !rest.empty(); ++number) {
     const auto line = rest.substr(0, rest.find_first_of("\r\n"));
-    if (line.find('\0') != std::string_view::npos)
-      return no_text("not a text file: line " + std::to_string(number) + " contains a NUL byte");
-    out += line_in_utf8(line, otherwise);
+    if (const auto added = append_text_line(line, legacy, out); !added)
+      return fail(errc::invalid_argument, "line " + std::to_string(number) + ' ' + added.error().detail);
     rest.remove_prefix(line.size());
     if (rest.empty()) break;
     out += '\n';

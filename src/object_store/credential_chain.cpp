@@ -123,6 +123,10 @@ credential_chain::shared_files credential_chain::read_shared_files() const {
   };
   if (!config && (keys || !env("AWS_CONFIG_FILE").empty()) && is_unreadable(config.error().code))
     files.failure = config.error();
+  // A file in an unsupported encoding can contain the keys, so the instance role must not replace them.
+  for (const auto* file : {&config, &keys}) {
+    if (!*file && file->error().code == errc::invalid_argument) files.failure = file->error();
+  }
   const auto name = env("AWS_PROFILE").empty() ? "default" : env("AWS_PROFILE");
   if (const auto found = files.profiles.find(name); found != files.profiles.end()) files.selected = found->second;
   files.why_missing =

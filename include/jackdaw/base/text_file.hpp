@@ -1,5 +1,7 @@
-// Text as editors, shells and spreadsheets save it, turned into UTF-8 with \n at the ends of lines. Every text file
-// that a user hands over goes through here.
+// Converts text files to UTF-8, with the C library's iconv. Every text file that a user provides goes through here.
+//
+// The encoding is not guessed. A byte order mark determines it. Otherwise text is UTF-8 if it is valid as such, and in
+// the one legacy encoding of its file format if not.
 #pragma once
 
 #include <cstdint>
@@ -11,34 +13,48 @@
 
 namespace jackdaw {
 
-// What a line that isn't UTF-8 is taken for. The two differ in the bytes 0x80 to 0x9f, such as the euro sign.
-enum class code_page : std::uint8_t {
-  windows_1252,
-  latin_1,  // as Java reads .properties
+// The packages and the image ship only the iconv modules for these: see packaging/package and docker/unpack-debian.
+enum class text_encoding : std::uint8_t { utf8, utf16le, utf16be, windows_1252, latin_1 };
+
+constexpr bool is_utf16(text_encoding encoding) noexcept {
+  return encoding == text_encoding::utf16le || encoding == text_encoding::utf16be;
+}
+
+// Errors in this header are errc::invalid_argument. They end with the fix, and do not name the file.
+
+struct byte_order_mark {
+  text_encoding encoding = text_encoding::utf8;
+  std::size_t size = 0;  // 0: the file has none
 };
+// `start` is the beginning of a file. Rejects UTF-32, and UTF-16 without a byte order mark.
+result<byte_order_mark> read_byte_order_mark(std::string_view start);
 
-// A whole file in UTF-8 or UTF-16, with or without a byte order mark, or in `otherwise`; lines may end in \n, \r\n or
-// \r. errc::invalid_argument says what was found instead of text, and doesn't name the file.
-result<std::string> decode_text(std::string_view bytes, code_page otherwise = code_page::windows_1252);
+// UTF-8 or `legacy`. Rejects a line that is unlikely to be in either.
+result<text_encoding> encoding_of_line(std::string_view line, text_encoding legacy);
 
-// The first step of decode_text, for input that comes piece by piece: a byte order mark is dropped, UTF-16 becomes
-// UTF-8, and all other bytes stay as they are.
+struct text_conversion {
+  std::size_t consumed = 0;  // excludes a truncated last character
+  bool is_invalid = false;   // the bytes after `consumed` are no character
+};
+// Converts up to the first invalid or truncated character. Fails only if the system lacks the iconv module.
+result<text_conversion> append_as_utf8(std::string_view bytes, text_encoding from, std::string& out);
+
+// Converts a whole file, and its line endings from \r\n and \r to \n. Java's .properties files need latin_1.
+result<std::string> decode_text(std::string_view bytes, text_encoding legacy = text_encoding::windows_1252);
+
+// The first step of decode_text, for input that arrives in chunks. It removes a byte order mark, converts UTF-16 to
+// UTF-8, and leaves all other bytes unchanged.
 class unicode_decoder {
  public:
-  // Appends to `out`. The first piece decides the encoding. Errors are those of decode_text.
+  // Appends to `out`.
   result<void> add(std::string_view bytes, std::string& out);
-  // After the last piece.
+  // After the last chunk.
   result<void> finish(std::string& out);
-  bool is_utf16() const noexcept { return encoding_ && encoding_ != encoding::bytes; }
+  bool is_utf16() const noexcept { return encoding_ && jackdaw::is_utf16(*encoding_); }
 
  private:
-  enum class encoding : std::uint8_t { bytes, utf16_little, utf16_big };
-
-  result<void> find_encoding();
-  result<void> convert(std::string& out);
-
-  std::optional<encoding> encoding_;
-  std::string held_;  // a part of a mark, or of a character
+  std::optional<text_encoding> encoding_;
+  std::string held_;  // part of a byte order mark or of a character
 };
 
 }  // namespace jackdaw

@@ -1,7 +1,7 @@
 #include "file_parser.hpp"
 
 #include "jackdaw/base/text.hpp"
-#include "jackdaw/base/utf8.hpp"
+#include "jackdaw/base/text_file.hpp"
 #include "json_scan.hpp"
 #include "printed_rows.hpp"
 
@@ -12,27 +12,45 @@ constexpr std::string_view missing_file_header =
     "found neither a JSON object nor a CSV header with a column \"value\". Add a header such as key,value, or remove "
     "the text before the first JSON object.";
 
-bool is_high_file_byte(char c) noexcept { return static_cast<unsigned char>(c) >= 0x80; }
+constexpr std::string_view unknown_file_encoding =
+    "the text has an unknown or mixed encoding. Save the file as UTF-8, or specify its encoding.";
 
-bool is_blank_csv_row(const std::vector<file_cell>& cells) {
-  return std::ranges::all_of(cells, [](const file_cell& cell) { return trim(cell.text).empty(); });
+constexpr std::pair<file_encoding, text_encoding> file_encodings[] = {
+    {file_encoding::utf8, text_encoding::utf8},
+    {file_encoding::windows_1252, text_encoding::windows_1252},
+    {file_encoding::utf16le, text_encoding::utf16le},
+    {file_encoding::utf16be, text_encoding::utf16be}};
+
+file_encoding file_encoding_of(text_encoding encoding) {
+  return std::ranges::find(file_encodings, encoding, &std::pair<file_encoding, text_encoding>::second)->first;
 }
 
-// Returns the size of the byte order mark.
-std::size_t detect_file_encoding(std::string_view data, file_encoding& encoding) {
-  using enum file_encoding;
+bool is_high_file_byte(char c) noexcept { return static_cast<unsigned char>(c) >= 0x80; }
+
+bool is_blank_csv_row(const std::vector<csv_cell>& cells) {
+  return std::ranges::all_of(cells, [](const csv_cell& cell) { return trim(cell.text).empty(); });
+}
+
+file_cell file_cell_of(csv_cell&& cell) {
+  return {std::move(cell.text), cell.is_quoted ? cell_syntax::quoted : cell_syntax::plain};
+}
+
+// Returns the size of the byte order mark, which overrides `encoding`.
+std::size_t read_file_start(std::string_view data, file_encoding& encoding) {
   if (data.starts_with("PK\3\4") || data.starts_with("\xd0\xcf\x11\xe0"))
     throw invalid_import(1, {}, {}, "the file is a workbook or an archive. Save the sheet as CSV UTF-8.");
-  const std::pair<std::string_view, file_encoding> marks[] = {
-      {"\xef\xbb\xbf", utf8}, {"\xff\xfe", utf16le}, {"\xfe\xff", utf16be}};
-  for (const auto& [mark, marked] : marks) {
-    if (!data.starts_with(mark)) continue;
-    encoding = marked;
-    return mark.size();
-  }
-  if (encoding == automatic && data.size() >= 2 && (data[0] == 0) != (data[1] == 0))
-    encoding = data[0] == 0 ? utf16be : utf16le;
-  return 0;
+  const auto mark = read_byte_order_mark(data);
+  if (!mark && encoding == file_encoding::automatic)
+    throw invalid_import(1, {}, {}, mark.error().detail + ", or specify its encoding.");
+  if (!mark || mark->size == 0) return 0;
+  encoding = file_encoding_of(mark->encoding);
+  return mark->size;
+}
+
+text_conversion convert_file_text(std::string_view bytes, text_encoding from, std::string& out) {
+  const auto converted = append_as_utf8(bytes, from, out);
+  if (!converted) throw usage("Invalid import file: it " + converted.error().detail + '.');
+  return *converted;
 }
 
 // Each take function consumes one row, or returns false if the row might continue after the text.
@@ -76,18 +94,19 @@ class file_block_reader {
   std::optional<std::string> converted(std::string_view row) {
     using enum file_encoding;
     if (std::ranges::none_of(row, is_high_file_byte)) return std::nullopt;
-    const bool is_valid = is_utf8(row);
-    if (dialect_.encoding == automatic) dialect_.encoding = is_valid ? utf8 : windows_1252;
-    if (dialect_.encoding != windows_1252 && is_valid) return std::nullopt;
-    auto text = dialect_.encoding == windows_1252 ? utf8_from_windows_1252(row) : std::nullopt;
-    if (text && options_.encoding == windows_1252) return text;
-    // Western text rarely has three accented letters in a row, but text in other legacy encodings usually does.
-    const auto is_high = [](char c, bool) { return is_high_file_byte(c); };
-    if (!text || is_valid || std::search_n(row.begin(), row.end(), 3, true, is_high) != row.end()) {
-      throw invalid(trim(row),
-                    "the text has an unknown or mixed encoding. Save the file as UTF-8, or specify its encoding.");
-    }
-    warn("The file is not UTF-8, and was read as Windows-1252. Check the accented letters.");
+    // A specified Windows-1252 also applies to rows that are valid UTF-8.
+    const auto found = options_.encoding == windows_1252 && dialect_.encoding == windows_1252
+                           ? result<text_encoding>(text_encoding::windows_1252)
+                           : encoding_of_line(row, text_encoding::windows_1252);
+    if (!found) throw invalid(trim(row), unknown_file_encoding);
+    if (dialect_.encoding == automatic) dialect_.encoding = file_encoding_of(*found);
+    const bool is_legacy = *found == text_encoding::windows_1252;
+    if (is_legacy != (dialect_.encoding == windows_1252)) throw invalid(trim(row), unknown_file_encoding);
+    if (!is_legacy) return std::nullopt;
+    std::string text;
+    if (convert_file_text(row, *found, text).is_invalid) throw invalid(trim(row), unknown_file_encoding);
+    if (options_.encoding != windows_1252)
+      warn("The file is not UTF-8, and was read as Windows-1252. Check the accented letters.");
     return text;
   }
 
@@ -127,9 +146,8 @@ class file_block_reader {
   void read_leading_line(std::string_view line) {
     constexpr std::int32_t title_rows_max = 10;
     if (trim(line, " \t\r\n,;\"").empty()) return;
-    const auto hint = trim(line, "\"\r\n");
-    if (hint.size() >= 5 && equal_ignoring_case(hint.substr(0, 4), "sep=") && !is_high_file_byte(hint[4])) {
-      dialect_.separator = hint[4];
+    if (const auto declared = declared_csv_separator(line)) {
+      dialect_.separator = *declared;
       return;
     }
     if (line.size() > file_header_bytes_max || line.starts_with('{')) throw invalid(trim(line), missing_file_header);
@@ -163,7 +181,7 @@ class file_block_reader {
     return consume(size);
   }
 
-  void check_csv_width(const std::vector<file_cell>& cells) const {
+  void check_csv_width(const std::vector<csv_cell>& cells) const {
     const auto& names = dialect_.columns;
     for (std::size_t i = 0; i < std::max(cells.size(), names.size()); ++i) {
       const bool is_named = i < names.size() && !names[i].empty();
@@ -177,7 +195,7 @@ class file_block_reader {
                              "the column has no name. Put cells that contain the separator in double quotes.");
       }
     }
-    const auto is_name = [](const file_cell& cell, const std::string& name) { return trim(cell.text) == name; };
+    const auto is_name = [](const csv_cell& cell, const std::string& name) { return trim(cell.text) == name; };
     if (names.size() > 1 && std::ranges::equal(cells, names, is_name))
       throw invalid({}, "the row repeats the header. Delete it.");
   }
@@ -197,11 +215,11 @@ class file_block_reader {
     const auto count = std::min(roles_.size(), row->cells.size());
     file_cells cells;
     for (std::size_t i = 0; i < count; ++i) {
-      if (roles_[i].known) cells[*roles_[i].known] = std::move(row->cells[i]);
+      if (roles_[i].known) cells[*roles_[i].known] = file_cell_of(std::move(row->cells[i]));
     }
     auto record = row_of_cells(dialect_.line, cells, out_.warnings);
     for (std::size_t i = 0; i < count && !options_.ignores_field_columns; ++i) {
-      if (roles_[i].field) check_field_cell(record, {*roles_[i].field, std::move(row->cells[i])});
+      if (roles_[i].field) check_field_cell(record, {*roles_[i].field, file_cell_of(std::move(row->cells[i]))});
     }
     return add_row(std::move(record), size);
   }
@@ -237,21 +255,30 @@ class file_block_reader {
     return row;
   }
 
-  bool take_json_row() {
+  // An object or array can span lines. Any other value must fill its line, or "1-2" would be two rows.
+  std::optional<std::size_t> json_row_size() const {
     constexpr std::size_t depth_max = 260;  // a value's 256 levels, inside the row
+    const bool is_container = rest_.starts_with('{') || rest_.starts_with('[');
+    const auto size = is_container ? rest_.size() : file_line_size(rest_, is_last_);
+    if (!size) return std::nullopt;
+    const auto text = rest_.substr(0, *size);
+    const auto value = first_json_value(text, is_last_ || !is_container, depth_max);
+    if (!value) return std::nullopt;
+    if (value->is_valid && (is_container || value->size == trim(text).size())) return value->size;
+    throw invalid(trim(text.substr(0, text.find_first_of("\r\n", value->size))),
+                  "the row is not valid JSON. Correct it, or delete it.");
+  }
+
+  bool take_json_row() {
     const auto start = rest_.find_first_not_of(default_whitespace);
     if (start == std::string_view::npos) return is_last_ && consume(rest_.size());
     if (start > 0) return consume(start);
-    const auto size = json_row_size(rest_, is_last_);
+    const auto size = json_row_size();
     if (!size) return false;
-    const bool is_binary = !options_.has_bare_values && starts_like_kcat_row(rest_.substr(0, *size));
-    const auto text = is_binary ? std::nullopt : converted(rest_.substr(0, *size));
-    const auto json = trim(text ? std::string_view(*text) : rest_.substr(0, *size));
-    std::string ascii(is_binary ? json : std::string_view());
-    std::ranges::replace_if(ascii, is_high_file_byte, '?');
-    if (!is_json_text(is_binary ? std::string_view(ascii) : json, depth_max))
-      throw invalid(json, "the row is not valid JSON. Correct it, or delete it.");
-    return add_row(row_of_json(minified_json(json)), *size);
+    const auto row = rest_.substr(0, *size);
+    const bool is_binary = !options_.has_bare_values && starts_like_kcat_row(row);
+    const auto text = is_binary ? std::nullopt : converted(row);
+    return add_row(row_of_json(minified_json(text ? std::string_view(*text) : row)), *size);
   }
 
   file_block& out_;
@@ -273,13 +300,19 @@ std::optional<file_block> read_file_block(const file_dialect& dialect, std::stri
     if (data.size() < 4 && !is_last) return std::nullopt;
     out.next.layout = file_layout::before_header;
     encoding = options.encoding;
-    out.consumed_bytes = detect_file_encoding(data, encoding);
+    out.consumed_bytes = read_file_start(data, encoding);
     data.remove_prefix(out.consumed_bytes);
   }
-  const bool is_utf16 = encoding == file_encoding::utf16le || encoding == file_encoding::utf16be;
-  const auto converted = is_utf16 ? utf8_from_utf16(data, encoding == file_encoding::utf16be, is_last) : "";
+  const bool is_big_endian = encoding == file_encoding::utf16be;
+  const bool is_utf16 = is_big_endian || encoding == file_encoding::utf16le;
+  std::string converted;
+  const auto valid =
+      is_utf16 ? convert_file_text(data, is_big_endian ? text_encoding::utf16be : text_encoding::utf16le, converted)
+               : text_conversion{data.size()};
   const auto text = is_utf16 ? std::string_view(converted) : data;
-  const auto size = file_block_reader(out, text, is_last, options).read(limits);
+  const auto size = file_block_reader(out, text, is_last && valid.consumed == data.size(), options).read(limits);
+  // Invalid UTF-16 is an error only once a row needs it, so that a block does not depend on the data after it.
+  if (!size && (valid.is_invalid || is_last)) throw invalid_import(out.next.line, {}, {}, unknown_file_encoding);
   if (!size) return std::nullopt;
   out.consumed_bytes += is_utf16 ? utf16_size_of(text.substr(0, *size)) : *size;
   return out;

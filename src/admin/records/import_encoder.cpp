@@ -1,5 +1,6 @@
 #include "import_encoder.hpp"
 
+#include "json_scan.hpp"
 #include "record_formatter.hpp"
 
 namespace jackdaw::admin {

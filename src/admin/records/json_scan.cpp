@@ -6,6 +6,8 @@
 #include <charconv>
 #include <utility>
 
+#include "jackdaw/base/text.hpp"
+
 namespace jackdaw::admin {
 namespace {
 
@@ -59,13 +61,82 @@ bool resembles_avro_type(std::string_view name) {
   return name.find('.') != std::string_view::npos || (!name.empty() && name[0] >= 'A' && name[0] <= 'Z');
 }
 
-// Each walk function consumes one value and returns whether it matches. Invalid text consumes all input.
-class json_walker {
+// Consumes JSON text, and returns the parts as they are spelled. Invalid text consumes all input.
+class json_tokens {
+ public:
+  explicit json_tokens(std::string_view text) : rest_(text) {}
+
+  std::string_view rest() const noexcept { return rest_; }
+
+  std::string_view take_value() {
+    const char first = peek();
+    if (first != '{' && first != '[') return first == '"' ? take_string() : take_literal();
+    const auto start = rest_;
+    skip_container();
+    return start.substr(0, start.size() - rest_.size());
+  }
+
+  // Counts brackets, so that nesting takes no stack and does not hide the fields that follow.
+  void skip_container() {
+    for (std::size_t open = 0; !rest_.empty();) {
+      const char c = rest_.front();
+      if (c == '"') {
+        take_string();
+        continue;
+      }
+      rest_.remove_prefix(1);
+      if (c == '{' || c == '[') ++open;
+      if ((c == '}' || c == ']') && --open == 0) return;
+    }
+  }
+
+  // Includes the quotes.
+  std::string_view take_string() {
+    if (peek() != '"') return reject();
+    for (auto end = rest_.find('"', 1); end != std::string_view::npos; end = rest_.find('"', end + 1)) {
+      const auto backslashes = end - 1 - rest_.find_last_not_of('\\', end - 1);
+      if (backslashes % 2 == 0) return take_bytes(end + 1);
+    }
+    return reject();
+  }
+
+  std::string_view take_literal() {
+    for (const std::string_view word : {"true", "false", "null"}) {
+      if (rest_.starts_with(word)) return take_bytes(word.size());
+    }
+    const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
+    const auto end = std::find_if_not(rest_.begin(), rest_.end(), [&](char c) {
+      return is_digit(c) || c == '-' || c == '+' || c == '.' || c == 'e' || c == 'E';
+    });
+    if (end == rest_.begin() || !is_digit(end[-1])) return reject();
+    return take_bytes(static_cast<std::size_t>(end - rest_.begin()));
+  }
+
+  char peek() {
+    for (; !rest_.empty(); rest_.remove_prefix(1)) {
+      const char c = rest_.front();
+      if (c != ' ' && c != '\n' && c != '\r' && c != '\t') return c;
+    }
+    return '\0';
+  }
+  bool take(char c) { return peek() == c && !take_bytes(1).empty(); }
+  void expect(char c) {
+    if (!take(c)) reject();
+  }
+  std::string_view take_bytes(std::size_t count) { return std::exchange(rest_, rest_.substr(count)).substr(0, count); }
+  std::string_view reject() { return rest_ = {}; }
+
+ private:
+  std::string_view rest_;
+};
+
+// Each walk function consumes one value and returns whether it matches.
+class json_walker : json_tokens {
  public:
   // The rest of the path: empty at the wanted field, and nothing where no match is possible.
   using path = std::optional<std::string_view>;
 
-  json_walker(std::string_view text, const json_path& wanted) : rest_(text), wanted_(wanted) {}
+  json_walker(std::string_view text, const json_path& wanted) : json_tokens(text), wanted_(wanted) {}
 
   bool any(const std::function<bool(value_token)>& test) {
     test_ = &test;
@@ -96,14 +167,14 @@ class json_walker {
       return is_target && !value.empty() && (*test_)(token_of_json(value));
     }
     // Only the outermost object or array is tested as a whole. Otherwise, each level would read its text again.
-    const auto start = rest_;
+    const auto start = rest();
     bool& is_inside = first == '{' ? is_inside_object_ : is_inside_array_;
     const bool was_inside = std::exchange(is_inside, is_target);
-    rest_.remove_prefix(1);
+    take_bytes(1);
     const bool matches = first == '{' ? walk_members(left, depth + 1) : walk_elements(left, depth + 1);
     is_inside = was_inside;
     if (matches || !is_target || was_inside) return matches;
-    return (*test_)(token_of_json(without_union(start.substr(0, start.size() - rest_.size()))));
+    return (*test_)(token_of_json(without_union(start.substr(0, start.size() - rest().size()))));
   }
 
   std::string_view without_union(std::string_view value) const {
@@ -183,38 +254,6 @@ class json_walker {
     return take('}') ? std::optional(value) : std::nullopt;
   }
 
-  std::string_view take_value() {
-    const char first = peek();
-    if (first != '{' && first != '[') return first == '"' ? take_string() : take_literal();
-    const auto start = rest_;
-    skip_container();
-    return start.substr(0, start.size() - rest_.size());
-  }
-
-  // Counts brackets, so that nesting takes no stack and does not hide the fields that follow.
-  void skip_container() {
-    for (std::size_t open = 0; !rest_.empty();) {
-      const char c = rest_.front();
-      if (c == '"') {
-        take_string();
-        continue;
-      }
-      rest_.remove_prefix(1);
-      if (c == '{' || c == '[') ++open;
-      if ((c == '}' || c == ']') && --open == 0) return;
-    }
-  }
-
-  // Includes the quotes.
-  std::string_view take_string() {
-    if (peek() != '"') return reject();
-    for (auto end = rest_.find('"', 1); end != std::string_view::npos; end = rest_.find('"', end + 1)) {
-      const auto backslashes = end - 1 - rest_.find_last_not_of('\\', end - 1);
-      if (backslashes % 2 == 0) return take_bytes(end + 1);
-    }
-    return reject();
-  }
-
   // The result is valid until the next call.
   std::string_view unquote_name(std::string_view quoted) {
     if (quoted.empty()) return quoted;
@@ -225,33 +264,6 @@ class json_walker {
     return name_;
   }
 
-  std::string_view take_literal() {
-    for (const std::string_view word : {"true", "false", "null"}) {
-      if (rest_.starts_with(word)) return take_bytes(word.size());
-    }
-    const auto is_digit = [](char c) { return c >= '0' && c <= '9'; };
-    const auto end = std::find_if_not(rest_.begin(), rest_.end(), [&](char c) {
-      return is_digit(c) || c == '-' || c == '+' || c == '.' || c == 'e' || c == 'E';
-    });
-    if (end == rest_.begin() || !is_digit(end[-1])) return reject();
-    return take_bytes(static_cast<std::size_t>(end - rest_.begin()));
-  }
-
-  char peek() {
-    for (; !rest_.empty(); rest_.remove_prefix(1)) {
-      const char c = rest_.front();
-      if (c != ' ' && c != '\n' && c != '\r' && c != '\t') return c;
-    }
-    return '\0';
-  }
-  bool take(char c) { return peek() == c && !take_bytes(1).empty(); }
-  void expect(char c) {
-    if (!take(c)) reject();
-  }
-  std::string_view take_bytes(std::size_t count) { return std::exchange(rest_, rest_.substr(count)).substr(0, count); }
-  std::string_view reject() { return rest_ = {}; }
-
-  std::string_view rest_;
   json_path wanted_;
   std::string name_;
   const std::function<bool(value_token)>* test_ = nullptr;  // null while values are collected
@@ -287,6 +299,48 @@ bool is_json_text(std::string_view text, std::size_t depth_max) {
   boost::json::basic_parser<json_discarder> parser(options);
   boost::json::error_code invalid;
   return parser.write_some(false, text.data(), text.size(), invalid) == text.size() && !invalid;
+}
+
+std::optional<json_extent> first_json_value(std::string_view text, bool is_last, std::size_t depth_max) {
+  boost::json::parse_options options;
+  options.max_depth = depth_max;
+  options.allow_invalid_utf8 = true;
+  boost::json::basic_parser<json_discarder> parser(options);
+  boost::json::error_code invalid;
+  const auto size = parser.write_some(!is_last, text.data(), text.size(), invalid);
+  if (invalid) return json_extent{size, false};
+  if (!parser.done()) return std::nullopt;
+  return json_extent{text.substr(0, size).find_last_not_of(default_whitespace) + 1, true};
+}
+
+std::string minified_json(std::string_view json) {
+  std::string out;
+  out.reserve(json.size());
+  json_tokens tokens(json);
+  for (char c = tokens.peek(); !tokens.rest().empty(); c = tokens.peek()) {
+    const auto start = tokens.rest();
+    if (c == '"')
+      tokens.take_string();
+    else
+      tokens.take_bytes(1);
+    out += start.substr(0, start.size() - tokens.rest().size());
+  }
+  return out;
+}
+
+void for_each_json_child(std::string_view json,
+                         const std::function<void(const std::string&, std::string_view)>& visit) {
+  json_tokens tokens(json);
+  const bool is_object = tokens.take('{');
+  if (is_object ? tokens.take('}') : !tokens.take('[') || tokens.take(']')) return;
+  do {
+    std::string name;
+    if (is_object) {
+      token_of_json(tokens.take_string()).take_text(json.size(), name);
+      tokens.expect(':');
+    }
+    visit(name, tokens.take_value());
+  } while (tokens.take(','));
 }
 
 void value_token::take_text(std::size_t bytes, std::string& out) {

@@ -1,4 +1,5 @@
-// Inspects JSON text in one pass, without building a tree or converting numbers.
+// Inspects JSON text in one pass, without building a tree or converting numbers. Boost.JSON validates it.
+// docs/development/libraries.md explains why it does not also find the fields.
 #pragma once
 
 #include <functional>
@@ -9,6 +10,18 @@
 namespace jackdaw::admin {
 
 bool is_json_text(std::string_view text, std::size_t depth_max = 256);
+
+struct json_extent {
+  std::size_t size = 0;  // up to the end of the value, or up to the error
+  bool is_valid = false;
+};
+// Nothing if the value might continue after `text`, which requires `is_last` to be false. Accepts invalid UTF-8.
+std::optional<json_extent> first_json_value(std::string_view text, bool is_last, std::size_t depth_max);
+
+// These require valid JSON, and keep the spelling of numbers and strings.
+std::string minified_json(std::string_view json);
+// Visits the members of an object, or the elements of an array with empty names.
+void for_each_json_child(std::string_view json, const std::function<void(const std::string&, std::string_view)>& visit);
 
 struct json_path {
   // Member names and array indexes, separated by dots. Without an index, any element of an array can match.

@@ -162,7 +162,7 @@ bool may_define_server_users(const std::string& jaas_file, read_file_function re
   if (jaas_file.empty() || read_file == nullptr) return !jaas_file.empty();
   const auto bytes = read_file(jaas_file);
   if (!bytes) return bytes.error().code != errc::not_found;
-  const auto text = decode_text(*bytes, code_page::latin_1);
+  const auto text = decode_text(*bytes, text_encoding::latin_1);
   return !text || text->find("KafkaServer") != std::string::npos;
 }
 

@@ -124,7 +124,7 @@ std::string_view after_separator(std::string_view rest) {
 
 result<std::vector<config_setting>> parse_properties(std::string_view text, std::string_view file) {
   std::vector<config_setting> out;
-  const auto decoded = decode_text(text, code_page::latin_1);
+  const auto decoded = decode_text(text, text_encoding::latin_1);
   if (!decoded) return fail(decoded.error().code, std::string(file) + ": " + decoded.error().detail);
   line_reader lines(*decoded);
   std::string line;

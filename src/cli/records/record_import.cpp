@@ -184,7 +184,8 @@ void declare_record_import(command verb, import_command_options& o) {
                 "Accept tombstones although the topic's keys follow no known hash");
   verb.add_flag("--ignore-field-columns", r.ignores_field_columns, "Ignore edits in CSV columns such as value.id");
   verb.add_flag("--bare-values", r.has_bare_values, "Each line is a JSON value for a record with a null key");
-  verb.add_option("--encoding", o.encoding, "Encoding of a file without a byte order mark (default: detected)")
+  verb.add_option("--encoding", o.encoding,
+                  "Encoding of a file without a byte order mark (default: UTF-8, or else Windows-1252)")
       .one_of({"utf-8", "windows-1252", "utf-16le", "utf-16be"});
   verb.add_option("--proto", o.proto, "A .proto file for edited Protobuf rows without a schema ID").existing_file();
   verb.add_flag("--dry-run", o.is_dry_run, "Validate the file and print its records without writing them");

@@ -33,7 +33,7 @@ result<tls_store> store_of(const ssl_settings& settings, const std::string& pref
   if (has_text) return fail(errc::invalid_argument, prefix + "location and inline PEM data are both set: use only one");
   auto bytes = prefix == "ssl.keystore." ? read_keystore(path) : disk::whole_file(path);
   if (!bytes) return fail(bytes.error().code, prefix + "location: " + bytes.error().detail);
-  auto text = decode_text(*bytes);
+  auto text = decode_text(*bytes, text_encoding::latin_1);  // comments in a PEM file can have any encoding
   const bool is_pem = text && text->find("-----BEGIN ") != std::string::npos;
   store.bytes = std::move(is_pem ? *text : *bytes);
   return store;

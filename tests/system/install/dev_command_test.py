@@ -262,10 +262,10 @@ class Packaged(Case):
             shutil.copy(loader, self.folder / 'lib/loader' / name)
             (self.folder / 'lib' / name).symlink_to(JACKDAW.parent / name)
         (self.folder / 'link').symlink_to('bin/jackdaw')
-        for own in {}, {'OPENSSL_MODULES': '/mine', 'SSL_CERT_FILE': '/mine.pem'}:
+        for own in {}, {'OPENSSL_MODULES': '/mine', 'SSL_CERT_FILE': '/mine.pem', 'GCONV_PATH': '/mine'}:
             self.env |= own
             variables = json.loads(self.call(self.folder / 'link', 'dev', '--', *PRINT_ENVIRONMENT).stdout)
-            self.assertEqual({name: value for name, value in variables.items() if 'SSL' in name or 'LAUNCHER' in name}, own)
+            self.assertEqual({name: value for name, value in variables.items() if re.search('SSL|LAUNCHER|GCONV', name)}, own)
 
     def test_the_image_listens_on_all_interfaces(self):
         self.env['JACKDAW_CONTAINER'] = '1'

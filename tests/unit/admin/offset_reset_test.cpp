@@ -67,6 +67,11 @@ TEST(offset_reset, files_are_read_as_kafka_writes_them) {
     EXPECT_EQ(parse_offsets_file(saved, "g").value(), wanted) << saved;
 }
 
+TEST(offset_reset, a_quoted_group_can_contain_quotes_and_commas) {
+  const file_offsets wanted{{{"a", partition_id{0}}, offset{5}}};
+  EXPECT_EQ(parse_offsets_file("\"g \"\"1\"\", x\",a,0,5\nother,a,1,6\n", "g \"1\", x").value(), wanted);
+}
+
 TEST(offset_reset, a_line_that_makes_no_sense_is_named) {
   for (const auto* text : {"a,0,5\na,0\n", "a,0,5\na,-1,5", "a,0,5\na,0,x", "a,0,5\n,0,5", "a,0,5\na,0,\"1,234\"",
                            "a;0;5\na;0;1,234", "a,0,5\ntopic,partition,offset"}) {

@@ -154,7 +154,7 @@ TEST(record_files, an_edit_replaces_the_original_bytes) {
 
 TEST(record_files, reads_files_as_spreadsheets_save_them_at_every_chunk_boundary) {
   std::string little_endian = "\xff\xfe";
-  std::string big_endian;
+  std::string big_endian = "\xfe\xff";
   for (const char16_t unit : std::u16string(u"key\tvalue\r\na\té\r\nb\t\"x,y\"\r\n\r\n")) {
     little_endian += {static_cast<char>(unit), static_cast<char>(unit >> 8)};
     big_endian += {static_cast<char>(unit >> 8), static_cast<char>(unit)};
@@ -172,6 +172,10 @@ TEST(record_files, reads_files_as_spreadsheets_save_them_at_every_chunk_boundary
     }
   }
   EXPECT_EQ(keys_and_values_of(rows_of_file("\xff\xfev\0a\0l\0u\0e\0\n\0\x3d\xd8\0\xde"s, 1)), "=😀|");
+  EXPECT_EQ(keys_and_values_of(rows_of_file(big_endian.substr(2), 1, {.encoding = file_encoding::utf16be})),
+            "a=é|b=x,y|");
+  EXPECT_EQ(keys_and_values_of(rows_of_file("{\"value\":\"\x80\"}")), "=€|");
+  EXPECT_FALSE(attempt([] { return rows_of_file("1-2\n", 1, {.has_bare_values = true}); }));
   EXPECT_EQ(keys_and_values_of(rows_of_file("{\"a\": 1}\n2\n", 1, {.has_bare_values = true})), "={\"a\":1}|=2|");
   EXPECT_EQ(rows_of_file("value,Value.Amount\n\"{\"\"amount\"\":12.50}\",\"12,5\"").size(), 1U);
 }
@@ -205,6 +209,10 @@ TEST(record_files, errors_name_the_line_the_column_and_the_value) {
       {"value,value_format\na,null", "Clear it"},
       {"value,value.n\n\"{\"\"n\"\":1}\",2", R"(column "value.n", value "2": the record has "1")"},
       {"value\né\n\xe9", "mixed encoding"},
+      {"value\n\xcc\xe8\xf0", "specify its encoding"},
+      {"v\0a\0l\0u\0e\0"s, "without a byte order mark"},
+      {"\xff\xfev\0a\0l\0u\0e\0\n\0\"\0\0\xdc\"\0"s, "line 2: the text has an unknown"},
+      {"\xff\xfev\0a\0l\0u\0e\0\n\0a"s, "line 2: the text has an unknown"},
       {"a,b\n1,2", "CSV header"},
       {"key,value\n", "no records"},
       {R"({"id":1})", "bare values"},

@@ -28,8 +28,7 @@ std::string decoded(std::string_view bytes) {
 TEST(text_file, every_encoding_and_line_end_gives_the_same_text) {
   const std::string wanted = "rack=é€\n\nb\n";
   for (const auto& saved : {wanted, "\xef\xbb\xbfrack=é€\r\n\r\nb\r\n"s, "rack=\xe9\x80\r\rb\r"s,
-                            in_utf16(u"\ufeffrack=é€\r\n\r\nb\r\n", false), in_utf16(u"\ufeffrack=é€\n\nb\n", true),
-                            in_utf16(u"rack=é€\n\nb\n", false), in_utf16(u"rack=é€\n\nb\n", true)})
+                            in_utf16(u"\ufeffrack=é€\r\n\r\nb\r\n", false), in_utf16(u"\ufeffrack=é€\n\nb\n", true)})
     EXPECT_EQ(decoded(saved), wanted) << ::testing::PrintToString(saved);
   EXPECT_EQ(decoded("\xe9\né"), "é\né") << "a line in UTF-8 stays so beside one in Latin-1";
   EXPECT_EQ(decoded(""), "");
@@ -42,6 +41,15 @@ TEST(text_file, what_is_no_text_is_named) {
   EXPECT_THAT(decoded("a\nPK\3\4\0\0"s), HasSubstr("line 2 contains a NUL byte"));
   EXPECT_THAT(decoded(in_utf16(u"\ufeffab", false) + 'c'), HasSubstr("the last character is truncated"));
   EXPECT_THAT(decoded("\xff\xfe\0\xdc"s), HasSubstr("unpaired surrogate"));
+}
+
+TEST(text_file, other_encodings_are_rejected_instead_of_guessed) {
+  using ::testing::HasSubstr;
+  for (const bool is_big : {false, true})
+    EXPECT_THAT(decoded(in_utf16(u"rack=a", is_big)), HasSubstr("UTF-16 without a byte order mark; save it as UTF-8"));
+  for (const auto* saved : {"a\n\xcc\xe8\xf0", "a\n\x81"})  // a word in Windows-1251, and an undefined byte
+    EXPECT_THAT(decoded(saved), HasSubstr("line 2 is neither UTF-8 nor Windows-1252; save it as UTF-8"));
+  EXPECT_EQ(decode_text("\xcc\xe8\xf0\x81", text_encoding::latin_1).value(), "Ìèð\u0081");
 }
 
 TEST(text_file, pieces_may_end_anywhere) {
@@ -63,7 +71,7 @@ TEST(text_file, properties_are_read_as_java_reads_them) {
   EXPECT_EQ(value_in("a=\xe9\x80"), "é\u0080");
   EXPECT_EQ(value_in(R"(a=\u00e9\ud83d\ude00!)"), "é😀!");
   EXPECT_THAT(value_in(R"(a=\ud83d!)"), ::testing::StartsWith("f:1: "));
-  EXPECT_THAT(value_in("a=\0"s), ::testing::StartsWith("f: not a text file: line 1 contains a NUL byte"));
+  EXPECT_THAT(value_in("a=\0"s), ::testing::StartsWith("f: line 1 contains a NUL byte"));
 }
 
 }  // namespace

@@ -136,6 +136,13 @@ TEST(credential_chain, does_not_skip_an_unsupported_default_profile) {
   EXPECT_TRUE(t.mock.requests().empty());
 }
 
+TEST(credential_chain, does_not_skip_a_file_in_an_unsupported_encoding) {
+  chain_on_mock t({json_keys});
+  t.home.write(".aws/credentials", std::string("\xff\xfe\0\0[\0\0\0", 8));
+  EXPECT_THAT(error_of(t.load({{"AWS_CONTAINER_CREDENTIALS_FULL_URI", t.mock.url()}})).detail, HasSubstr("UTF-32"));
+  EXPECT_TRUE(t.mock.requests().empty());
+}
+
 TEST(credential_chain, authenticates_to_the_container_endpoint) {
   chain_on_mock t({json_keys, json_keys, http_response(200, "{}")});
   variables environment{{"AWS_CONTAINER_CREDENTIALS_FULL_URI", t.mock.url() + "/v1?a=b"},
