@@ -23,6 +23,7 @@ class principal_mapping {
   // By the first rule that fits `subject` ("CN=alice,OU=Clients", RFC 2253). Nothing: none does, and nobody gets in.
   std::optional<std::string> user_of(const std::string& subject) const;
   // The result in 0.1.0, whose L and U flags converted only ASCII letters. Empty if it equals `user`, today's result.
+  // Stored DENY ACLs can still name it.
   std::string legacy_user_of(const std::string& subject, const std::string& user) const;
   // The patterns that give another result than in Java, each with the reason.
   std::vector<std::string> syntax_warnings() const;

@@ -20,11 +20,6 @@ namespace jackdaw::broker {
 
 class request;
 
-struct mapped_names {
-  std::string name;
-  std::string legacy_name;  // principal_mapping::legacy_user_of
-};
-
 struct connection {
   connection_info info;
   std::string software_name = "unknown";  // until ApiVersions says it (KIP-511)
@@ -52,12 +47,10 @@ struct connection {
   std::vector<std::uint64_t> forwarded{};
   std::uint64_t last_forwarded = 0;
   std::uint64_t last_sequence = 0;  // of request_stamp
-  send_time_bound send_times{};     // of its changes
-  send_time_bound all_send_times{};
-  bool has_forwarding_error = false;  // since its last EndTxn
+  send_time_bound send_times{};
   // For the client of a forwarded request: the peak_latency that its broker reported.
   duration forwarding_latency{};
-  std::unique_ptr<const mapped_names> certificate_names{};  // null unless the two differ
+  std::string legacy_name{};                     // of its certificate (entry/legacy_denies.hpp)
   std::list<const request*> waiting_produces{};  // in arrival order; the first waits for a leader or for admission
   relay_order relays{};
   time_point disk_throttled_until{};  // the delays of pipelined Produce requests add up here

@@ -38,8 +38,7 @@ void meet_client(const shard_state& shard, connection& c) {
     }
     c.from = shard.caller_on(c.info, {principal{"User", *user}, {}}, proof_of(proof_type::certificate));
     if (shard.observer) shard.observer->authenticated(c, "mTLS");
-    if (auto legacy = policy->certificates.legacy_user_of(c.info.certificate_subject, *user); !legacy.empty())
-      c.certificate_names = std::make_unique<const mapped_names>(mapped_names{*user, std::move(legacy)});
+    c.legacy_name = policy->certificates.legacy_user_of(c.info.certificate_subject, *user);
   }
 }
 

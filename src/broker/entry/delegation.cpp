@@ -115,7 +115,9 @@ void route_delegated(shard_state& shard, const delegated_request& delegated, del
   const auto& user = delegated.caller;
   const auto to = delegated.to;
   const auto encoded = bytes_view(delegated.frame).subspan(sizeof(std::int32_t));
-  const auto from = shard.caller_of(user);
+  const auto found = shard.caller_of(user);
+  if (!found) return done(delegation_error(shard.node_id(), found.error().detail));
+  const auto& from = *found;
   if (to == shard.node_id()) {
     return execute_delegated(
         shard, identity_of_caller(*from), user.address, encoded, nullptr,

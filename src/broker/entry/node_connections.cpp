@@ -9,7 +9,6 @@ bool may_act_as_node(shard& home, connection_id id) {
   auto& state = home.state();
   auto* c = state.find_connection(id);
   if (c == nullptr || !c->refusal.empty() || !has_peers(home)) return false;
-  if (c->certificate_names) state.legacy_principals.update(state, *c);
   return why_no_node(state, *c, state.now.steady).empty();
 }
 

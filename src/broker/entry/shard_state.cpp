@@ -65,10 +65,12 @@ caller_ptr shard_state::caller_on(const connection_info& c, authenticated_identi
   return std::make_shared<const caller>(std::move(made));
 }
 
-caller_ptr shard_state::caller_of(const outside_caller& requester) {
+result<caller_ptr> shard_state::caller_of(const outside_caller& requester) {
+  if (auto why = legacy_denies.rejection_of(requester); !why.empty())
+    return fail(errc::invalid_argument, std::move(why));
   connection_info from;
   from.peer_address = requester.address;
-  const principal user{requester.type, legacy_principals.select(*this, requester.name, requester.legacy_name)};
+  const principal user{requester.type, requester.name};
   return caller_on(from, {user, requester.groups, requester.token_id}, requester.proof);
 }
 

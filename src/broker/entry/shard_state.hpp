@@ -25,7 +25,7 @@
 #include "isr_changes.hpp"
 #include "jackdaw/broker/shard.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
-#include "legacy_principals.hpp"
+#include "legacy_denies.hpp"
 #include "partitions/partition_events.hpp"
 #include "partitions/partition_store.hpp"
 #include "partitions/storage/log_scrub.hpp"
@@ -66,7 +66,8 @@ class shard_state final : public shard_context, private partition_events {
   // The caller at the other end of a connection, once it is known. `proof` is how it proved its name; empty if it
   // didn't.
   caller_ptr caller_on(const connection_info& c, authenticated_identity identity, std::string proof) const;
-  caller_ptr caller_of(const outside_caller& requester);
+  // Fails if the caller must be rejected (legacy_denies.hpp).
+  result<caller_ptr> caller_of(const outside_caller& requester);
   // Null once the connection is closed.
   connection* find_connection(connection_id id) noexcept;
 
@@ -91,7 +92,7 @@ class shard_state final : public shard_context, private partition_events {
   std::unordered_map<connection_id, connection> connections;
   std::unique_ptr<request_observer> observer;  // null unless a feature installs one
   broker::denials denials;
-  broker::legacy_principals legacy_principals;
+  broker::legacy_denies legacy_denies{*this};
   broker::refused_logins refused_logins;
   broker::client_release client_release{*this, connections};
   derived_secrets secrets;

@@ -54,7 +54,9 @@ void tell_refused_login(broker::shard& shard, const refused_login& login) {
 bool may(broker::shard& shard, const outside_caller& requester, metadata::acl_operation what,
          metadata::resource_type type, std::string_view name) {
   auto& state = shard.state();
-  const auto caller = state.caller_of(requester);
+  const auto found = state.caller_of(requester);
+  if (!found) return false;
+  const auto& caller = *found;
   const bool is_permitted =
       caller->may_do_everything ||
       security::decide(*state.image, state.access, asker_of(*caller), what, {type, name}).is_allowed;

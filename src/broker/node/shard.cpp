@@ -42,9 +42,8 @@ shard_id shard::id() const noexcept { return state_->id(); }
 void shard::open_connection(connection_info info, now_t now) {
   set_now(now);
   const auto id = info.id;
-  const auto [at, added] = state_->connections.emplace(id, connection{.info = std::move(info),
-                                                                      .send_times = send_time_bound(now.steady),
-                                                                      .all_send_times = send_time_bound(now.steady)});
+  const auto [at, added] =
+      state_->connections.emplace(id, connection{.info = std::move(info), .send_times = send_time_bound(now.steady)});
   JD_ASSERT(added, id.value());
   meet_client(*state_, at->second);
   ++state_->activity.accepted;
@@ -74,8 +73,8 @@ void shard::handle(connection_id id, std::shared_ptr<buffer> frame, reply_sink s
   set_now(now);
   auto* c = state_->find_connection(id);
   if (c == nullptr) return sink(reply::close_connection("the connection is already closed"));
+  if (!c->legacy_name.empty()) state_->legacy_denies.check(*c);
   if (!c->refusal.empty()) return sink(reply::close_connection(c->refusal));
-  if (c->certificate_names) state_->legacy_principals.update(*state_, *c);
   if (c->login && c->login->takes_tokens()) return take_sasl_token(*state_, *c, std::move(frame), std::move(sink));
   if (is_peer_message(frame->view())) {
     auto why = admit_peer_message(*state_, *c, now.steady);
@@ -125,7 +124,9 @@ void shard::ask(const outside_caller& requester, std::int16_t version, const pro
   if (!may_ask || version < entry->version_min || version > entry->version_max)
     return done(reply::close_connection(fmt::format("{} v{} is not available to clients", message.name, version)));
   if (state_->held.is_first()) return done(reply::close_connection("this node is not ready yet"));
-  const asker in_name_of{state_->caller_of(requester), requester.client_id, requester.address};
+  const auto from = state_->caller_of(requester);
+  if (!from) return done(reply::close_connection(from.error().detail));
+  const asker in_name_of{*from, requester.client_id, requester.address};
   ask_for_all(*state_, in_name_of, version, message, std::move(done));
 }
 
