@@ -79,20 +79,6 @@ bool enables_certificates(const broker_config& config, const listener_config& l,
          has_own_setting(config, l, "ssl.principal.mapping.rules");
 }
 
-// Applications often share the inter-broker listener, so metrics and the registry also accept its certificates. That
-// never replaces a client listener's check, because a firewall may keep that listener's clients away from it.
-void add_inter_broker_listener(const broker_config& config, const listener_config& own, http_access& access) {
-  const auto l = std::ranges::find(config.listeners, config.inter_broker_listener, &listener_config::name);
-  if (l == config.listeners.end() || has_sasl(l->security)) return;
-  const auto client_auth = effective_client_auth(config, *l);
-  // The listener's own rules may map every certificate to a super user.
-  if (client_auth == "none" || effective_client_auth(config, own) == "none" || access.accepts_certificates() ||
-      has_own_setting(config, *l, "ssl.principal.mapping.rules"))
-    return;
-  access.fallback_listeners = {l->name};
-  if (!has_own_truststore(config, *l)) access.trusted_listeners = {l->name};
-}
-
 }  // namespace
 
 bool has_own_setting(const broker_config& config, const listener_config& l, std::string_view key) {
@@ -140,8 +126,15 @@ http_access http_access_of(const broker_config& config, const std::vector<listen
       access.fallback_listeners = access.trusted_listeners;
     access.certificate_listeners = std::move(mtls);
   }
-  if (own.name != "CONSOLE" && two_factor.empty()) add_inter_broker_listener(config, own, access);
   return access;
+}
+
+bool ignores_inter_broker_certificates(const broker_config& config, const listener_config& endpoint,
+                                       const http_access& access) {
+  const auto l = std::ranges::find(config.listeners, config.inter_broker_listener, &listener_config::name);
+  const bool has_mtls =
+      l != config.listeners.end() && !has_sasl(l->security) && effective_client_auth(config, *l) != "none";
+  return has_mtls && effective_client_auth(config, endpoint) != "none" && !access.accepts_certificates();
 }
 
 }  // namespace jackdaw::app

@@ -7,6 +7,7 @@
 #include <set>
 #include <utility>
 
+#include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/broker/proof.hpp"
 #include "listener_addresses.hpp"
 
@@ -80,6 +81,15 @@ result<http_rules> http_rules_of(const broker_config& config, const std::vector<
   rules.has_logins = requires_credentials(config, l);
   // jackdaw.http.allow.anonymous is meant for metrics and the registry, and must not open the console.
   if (l.name == "CONSOLE") rules.allows_anonymous = false;
+  // Up to 0.5.0, such a certificate had a principal. As an anonymous client, it would escape its DENY ACLs.
+  const bool serves_anonymous = !rules.has_logins || rules.allows_anonymous;
+  if (l.name != "CONSOLE" && serves_anonymous && ignores_inter_broker_certificates(config, l, rules.access)) {
+    return fail(errc::invalid_argument,
+                fmt::format("Client certificates would be ignored: {} requests them, but no client listener uses mTLS, "
+                            "so their owners would be anonymous. To authenticate them, set {}ssl.client.auth to "
+                            "required or requested. To request none, set it to none",
+                            url_of(l), listener_prefix(l.name)));
+  }
   constexpr std::string_view key = "ssl.principal.mapping.rules";
   auto own = security::principal_mapping::parse(value_of_listener(config, l.name, key).text());
   if (!own) return fail(own.error().code, fmt::format("Invalid {} for {}: {}", key, url_of(l), own.error().detail));

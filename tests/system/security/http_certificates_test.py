@@ -240,6 +240,18 @@ class HttpCertificates(unittest.TestCase):
                    {('console', 'success'), ('http', 'denied'), ('kafka', 'success'), ('kafka', 'denied')}, 'the authentication records')
         audit_records.wait_for(cluster, [('Authenticate', 'User:CN=alice', 'success'), ('Authenticate', 'CN=bob', 'denied')])
 
+    def test_inter_broker_certificate_needs_the_endpoints_own_setting(self):
+        settings = [f'ssl.truststore.location={self.join("nodes.trust", "node.crt", "new.crt")}', 'sasl.enabled.mechanisms=SCRAM-SHA-256',
+                    'super.users=User:ANONYMOUS;User:CN=node', 'listener.name.http.ssl.client.auth=required']
+        protocols = 'NODES:SSL,A:SASL_PLAINTEXT'
+        self.start(*settings, protocols=protocols)
+        self.assertEqual([self.get(self.connect(endpoint, 'bob'))[0] for endpoint in ('registry', 'http')], [401, 200])
+        self.admin('acl', 'add', 'User:CN=bob', 'describe', '--cluster', '--deny')
+        self.admin('acl', 'add', '*', 'describe', '--cluster')
+        self.assertEqual(self.get(self.connect('http', 'bob'))[0], 403)
+        with self.assertRaisesRegex(AssertionError, 'Client certificates would be ignored.*listener.name.registry.ssl.client.auth'):
+            self.start(*settings, 'jackdaw.http.allow.anonymous=true', protocols=protocols)
+
     def password_statuses(self, *settings):
         """The registry's and then the metrics' statuses for a client, a node and a SCRAM user."""
         jaas = 'plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required'

@@ -147,7 +147,7 @@ TEST(console_rules, accepts_only_what_a_client_listener_accepts) {
   EXPECT_EQ(both.two_factor_listeners, std::vector<std::string>{"CLIENTS"});
 }
 
-TEST(http_rules, the_inter_broker_listener_does_not_replace_a_client_listeners_certificate_check) {
+TEST(http_rules, the_inter_broker_listener_does_not_add_credentials) {
   using names = std::vector<std::string>;
   const auto registry = [](const std::string& protocols, names more = {}) {
     more.emplace_back("jackdaw.schema.registry.listeners=https://:8081");
@@ -156,14 +156,26 @@ TEST(http_rules, the_inter_broker_listener_does_not_replace_a_client_listeners_c
   };
   const std::string sasl = "CLIENTS:SASL_SSL,NODES:SSL";
   const std::string two_factors = "listener.name.clients.ssl.client.auth=required";
-  EXPECT_EQ(registry(sasl).fallback_listeners, names{"NODES"});
-  EXPECT_EQ(registry(sasl).trusted_listeners, names{"NODES"});
+  EXPECT_FALSE(registry(sasl).accepts_certificates());
   EXPECT_FALSE(registry(sasl, {two_factors}).accepts_certificates());
-  EXPECT_FALSE(
-      registry(sasl, {"listener.name.nodes.ssl.principal.mapping.rules=RULE:.*/node/"}).accepts_certificates());
+  EXPECT_TRUE(registry(sasl, {"listener.name.registry.ssl.client.auth=required"}).accepts_certificates());
   EXPECT_TRUE(registry("CLIENTS:SSL,NODES:SSL").fallback_listeners.empty());
   EXPECT_EQ(registry("CLIENTS:SASL_SSL,NODES:SASL_SSL").sasl_listeners, names{"CLIENTS"});
   EXPECT_EQ(registry("CLIENTS:SASL_SSL,NODES:SASL_SSL", {two_factors}).sasl_listeners, names{"CLIENTS"});
+}
+
+TEST(http_rules, an_inter_broker_certificate_does_not_become_anonymous) {
+  const auto problem = [](std::vector<std::string> more) {
+    more.emplace_back("jackdaw.http.listeners=https://:9644");
+    const auto config = config_with_protocols("CLIENTS:SASL_SSL,NODES:SSL", std::move(more));
+    const auto rules = http_rules_of(config, config.http_listeners, {});
+    return rules ? std::string() : rules.error().detail;
+  };
+  const std::string anonymous = "jackdaw.http.allow.anonymous=true";
+  EXPECT_EQ(problem({}), "");
+  EXPECT_NE(problem({anonymous}).find("set listener.name.http.ssl.client.auth"), std::string::npos);
+  for (const std::string mode : {"none", "requested", "required"})
+    EXPECT_EQ(problem({anonymous, "listener.name.http.ssl.client.auth=" + mode}), "") << mode;
 }
 
 TEST(http_rules, a_certificate_gets_only_a_principal_that_a_listener_gives_it) {
