@@ -129,12 +129,10 @@ result<void> broker_process::parts::open(broker_config config, const build_info&
     http_listeners.push_back(std::move(l));
   }
   auto options = options_of(std::move(config), build, std::move(loggers));
-  // Only with the console, so that an upgrade does not change which hosts the other listeners accept.
-  if (!console_listeners.empty()) {
-    for (auto* listeners : {&http_listeners, &console_listeners})
-      *listeners = with_node_names(std::move(*listeners), options.advertised_listeners, options.quorum_endpoint);
+  for (auto* listeners : {&http_listeners, &console_listeners}) {
+    *listeners = with_node_names(std::move(*listeners), options.advertised_listeners, options.quorum_endpoint);
+    audit_denials(*listeners, options.audit);
   }
-  for (auto* listeners : {&http_listeners, &console_listeners}) audit_denials(*listeners, options.audit);
   http = std::make_unique<http_service>(std::move(http_listeners), options.config, *this, metrics_callers);
   http->start(options.config);
   auto opened = broker::node::open(std::move(options), disk, *this);

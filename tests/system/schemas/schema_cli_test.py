@@ -134,6 +134,15 @@ class Schemas(unittest.TestCase):
         self.assertEqual(status, 1)
         self.assertIn('expected full host names', said)
 
+    def test_a_browser_needs_a_known_host_also_without_a_console(self) -> None:
+        port = free_port()
+        with Broker([f'jackdaw.schema.registry.listeners=http://:{port}']):
+            for host, origin, status in (('other.example', True, 421), ('other.example', False, 200), ('registry', True, 200)):
+                connection = http.client.HTTPConnection('127.0.0.1', port, timeout=30)
+                self.addCleanup(connection.close)
+                connection.request('GET', '/subjects', headers={'Host': host} | ({'Origin': f'http://{host}'} if origin else {}))
+                self.assertEqual(connection.getresponse().status, status, host)
+
 
 if __name__ == '__main__':
     unittest.main()
