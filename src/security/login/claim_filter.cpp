@@ -330,10 +330,15 @@ class filter_parser {
   std::string_view bare_path_;
 };
 
+error ambiguous_filter(std::string_view quirk) {
+  return fail(errc::invalid_argument,
+              "ambiguous filter: Strimzi " + std::string(quirk) +
+                  ". Review the whole filter when you rewrite it, because Strimzi's rules can accept more tokens than "
+                  "you intend: a path alone accepts false, 1 equals '1', and a negation or != accepts an absent claim "
+                  "or a value of another type. Prefer == and in, with the values that you accept");
+}
+
 std::string strimzi_warning(const filter_parser& parser) {
-  if (!parser.strimzi_quirk().empty())
-    return "Strimzi " + std::string(parser.strimzi_quirk()) +
-           ", so this filter is evaluated as written, with the rules of jackdaw.console.oidc.claim.check";
   const std::string path(parser.bare_path());
   if (path.empty()) return {};
   return "as in Strimzi, " + path + " alone also accepts false and null: write " + path +
@@ -349,10 +354,8 @@ result<claim_filter> claim_filter::parse(std::string_view text, dialect rules, a
   auto test = parser.disjunction(0);
   if (test && parser.unread() == 0) {
     if (rules == dialect::strict) return claim_filter(text, std::move(test), {});
-    // Strimzi's result would be the opposite of the text, or a constant. Rejecting the filter would be less safe,
-    // because its rewritten form follows Strimzi's more lenient rules.
-    if (!parser.strimzi_quirk().empty())
-      test = claim_filtering::filter_parser(text, dialect::strict, absent).disjunction(0);
+    // Strimzi's result would be the opposite of the text, or a constant.
+    if (!parser.strimzi_quirk().empty()) return claim_filtering::ambiguous_filter(parser.strimzi_quirk());
     return claim_filter(text, std::move(test), claim_filtering::strimzi_warning(parser));
   }
   return fail(errc::invalid_argument,

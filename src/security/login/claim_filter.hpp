@@ -26,7 +26,8 @@ class claim_filter {
   };
   enum class absent_claim : std::uint8_t { is_null, is_unknown };
 
-  // Fails for all syntax that is not implemented. A filter that Strimzi does not evaluate as written is strict.
+  // Fails for syntax that is not implemented. Strimzi's dialect also rejects forms that it does not evaluate as
+  // written.
   static result<claim_filter> parse(std::string_view text, dialect rules = dialect::strimzi,
                                     absent_claim absent = absent_claim::is_null);
   const std::string& text() const noexcept { return text_; }

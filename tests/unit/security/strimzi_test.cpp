@@ -71,19 +71,23 @@ TEST(strimzi, unsupported_filters_fail_startup) {
   for (const auto& row : strimzi_table("unsupported.txt")) EXPECT_FALSE(claim_filter::parse(row.text)) << row.text;
 }
 
-TEST(strimzi, quirks_are_evaluated_as_written_with_a_warning) {
+TEST(strimzi, quirks_fail_startup) {
   for (const auto& row : strimzi_table("quirks.txt")) {
     const auto filter = claim_filter::parse(row.text);
-    ASSERT_TRUE(filter) << row.text;
-    EXPECT_TRUE(filter->warning().starts_with("Strimzi ")) << row.text;
-    const auto strict = claim_filter::parse(row.text, claim_filter::dialect::strict);
-    for (const auto& claims : row.claims)
-      EXPECT_EQ(filter_result(filter, claims), filter_result(strict, claims)) << row.text << ' ' << claims;
+    ASSERT_FALSE(filter) << row.text;
+    EXPECT_TRUE(filter.error().detail.starts_with("ambiguous filter: Strimzi ")) << row.text;
+    EXPECT_TRUE(claim_filter::parse(row.text, claim_filter::dialect::strict)) << row.text;
   }
-  const auto negation = std::make_shared<const claim_filter>(claim_filter::parse("!@.a == 1").value());
+  const auto policies = strimzi_policies(R"(oauth.check.issuer="false" oauth.custom.claim.check="!@.a == 1")");
+  ASSERT_FALSE(policies);
+  EXPECT_NE(policies.error().detail.find("can accept more tokens"), std::string::npos);
+}
+
+TEST(strimzi, an_absent_claim_does_not_satisfy_an_inherited_negation) {
+  const auto negation = std::make_shared<const claim_filter>(claim_filter::parse("!(@.a == 1)").value());
   const auto inherited = make_oidc_claim_check("", {negation}).value().filter;
   EXPECT_TRUE(inherited->accepts(boost::json::parse(R"({"a":2})").as_object()));
-  for (const char* claims : {"{}", R"({"a":1})", R"({"a":"x"})"})
+  for (const char* claims : {"{}", R"({"a":1})"})
     EXPECT_FALSE(inherited->accepts(boost::json::parse(claims).as_object())) << claims;
 }
 
