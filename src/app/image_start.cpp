@@ -179,8 +179,9 @@ void record_image_rules(const std::string& metadata_directory) {
   disk::posix_disk disk;
   const std::string path = metadata_directory + image_rules_file;
   if (!is_in_container(environment_variables(environ)) || disk.exists(path)) return;
-  if (const auto created = disk.open(path, log::open_mode::create); !created)
-    net::server_log().warn("Failed to create {}: {}", path, created.error().detail);
+  const auto created = disk.open(path, log::open_mode::create);
+  const auto stored = created ? disk.sync_directory(metadata_directory) : result<void>(created.error());
+  if (!stored) net::server_log().warn("Failed to create {}: {}", path, stored.error().detail);
 }
 
 }  // namespace jackdaw::app

@@ -12,7 +12,7 @@ namespace jackdaw::app {
 // Before the node opens its directories. Does nothing unless it is a controller without a metadata log.
 result<void> write_first_users(const broker_config& config, const image_variables& variables);
 
-// In the image, writes image_rules_file after the node has opened its directories.
+// In the image, writes image_rules_file after the node has opened its directories, and before it stores a term.
 void record_image_rules(const std::string& metadata_directory);
 
 // Asks a ready node once, and logs what came of each topic. Returns the topics that have to wait for further brokers or

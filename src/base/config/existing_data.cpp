@@ -86,7 +86,8 @@ std::optional<std::string> empty_replacement(const std::string& directory, const
   return std::nullopt;
 }
 
-// Whether Jackdaw has run on these directories, but never under the image's configuration rules.
+// Whether Jackdaw has run on these directories, but never under the image's configuration rules. A node stores its
+// first term after the marker, whereas its other files can be left by a first start that was killed.
 bool has_unmarked_data(const config_list& directories, read_file_function read_file) {
   const auto contains = [&](const char* file) {
     return std::ranges::any_of(directories,
@@ -96,8 +97,7 @@ bool has_unmarked_data(const config_list& directories, read_file_function read_f
     const auto state = read_file(directory + quorum_state_file);
     return state && state->starts_with('{');
   };
-  return !contains(image_rules_file) && std::ranges::none_of(directories, is_kafkas) &&
-         (contains("/data-directories") || contains(quorum_state_file));
+  return !contains(image_rules_file) && contains(quorum_state_file) && std::ranges::none_of(directories, is_kafkas);
 }
 
 }  // namespace

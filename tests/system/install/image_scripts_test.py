@@ -10,6 +10,7 @@ import tempfile
 import unittest
 
 from support.broker import BIN, ROOT, Broker, free_port
+from support.waiting import wait_until
 
 STARTED = 'Kafka Server started'
 CLUSTER, OTHER_CLUSTER = '4L6g3nShT-eMCtK--X86sw', 'MkU3OEVBNTcwNTJENDM2Qk'
@@ -190,6 +191,19 @@ class ImageScripts(unittest.TestCase):
         self.assertIn(f'create the empty file {marker}', node.output())
         marker.touch()
         start()
+
+    def test_a_first_start_that_was_killed_needs_no_review(self) -> None:
+        # Without its controller, the broker gets no further than opening its directories.
+        self.variables |= {'KAFKA_SUPER_USERS': r'User:CORP\\tom', 'KAFKA_PROCESS_ROLES': 'broker', 'KAFKA_NODE_ID': '1',
+                           'KAFKA_LISTENERS': f'PLAINTEXT://127.0.0.1:{self.port}',
+                           'KAFKA_CONTROLLER_QUORUM_VOTERS': f'2@127.0.0.1:{self.controller_port}'}
+        marker = self.root / 'data/.image-rules-0.2'
+        for _ in range(2):
+            node = self.container()
+            wait_until(lambda node=node: marker.exists() or node.process.poll() is not None, 'the marker')
+            self.assertIsNone(node.process.poll(), node.output())
+            node.kill()
+            marker.unlink()   # as if the kill had come just before the marker
 
     def test_cub_counts_brokers(self) -> None:
         self.container().said(STARTED)

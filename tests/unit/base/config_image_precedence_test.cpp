@@ -190,6 +190,8 @@ TEST_F(config_image, upgrade_does_not_silently_change_security_or_retention) {
        {"KAFKA_CFG_LOG_CLEANUP_POLICY", "delete"}});
   EXPECT_EQ(problems(in), "") << "a new node";
   files["./data/data-directories"] = "x";
+  EXPECT_EQ(problems(in), "") << "its first start was killed";
+  files["./data/__cluster_metadata-0/quorum-state"] = "version=0";
   EXPECT_THAT(problems(in), HasSubstr("settings need a review"));
   files.erase(bitnami_properties);
   EXPECT_EQ(problems(in), "");
