@@ -39,8 +39,7 @@ std::optional<metadata::partition_state> with_replica_in(cluster_rules& rules, c
                                                          const uuid& where);
 
 // Whether the last leader came back, maybe with less than it had, so that logs are compared before one leads. A
-// partition without a leader says so by `leader_recovering`: release 99aace6 would elect any broker that stood beside
-// it in `last_known_elr`.
+// partition without a leader says so by `leader_recovering`.
 bool is_last_leader_in_doubt(const metadata::partition_state& state);
 
 // Whether none of these replicas may have all acknowledged records, though one of `state` has.

@@ -32,7 +32,7 @@ class unconfirmed_leadership final : public mistake {
   ~unconfirmed_leadership() override { skips_leadership_checks = false; }
 };
 
-// Without its tagged fields, the request looks like one of an older release, which cannot be fenced.
+// Without its tagged fields, the request cannot be fenced.
 template <class Request>
 class unfenced final : public mistake {
  public:

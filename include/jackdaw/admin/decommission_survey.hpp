@@ -7,8 +7,8 @@
 namespace jackdaw::admin {
 
 // Whether Metadata may omit, for lack of permission, a topic with a replica on one of these brokers, or on any broker
-// if there are none. Also true without DESCRIBE on the cluster. Kafka and release 0.2.0 do not report such replicas, so
-// there it is true if an ACL hides any topic name.
+// if there are none. Also true without DESCRIBE on the cluster. Kafka does not report such replicas, so there it is
+// true if an ACL hides any topic name.
 bool may_hide_topics(net::client& client, const broker_ids& holders = {});
 
 // Throws if the active controller or a live broker does not respond.

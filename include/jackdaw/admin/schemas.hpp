@@ -39,7 +39,7 @@ subject_version fetch_version(registry_client& registry, const std::string& subj
 std::vector<std::int32_t> list_version_numbers(registry_client& registry, const std::string& subject,
                                                bool with_deleted = false);
 
-// The optional members describe the latest version. Jackdaw 0.1.0 does not report them.
+// The optional members describe the latest version. Other registries do not report them.
 struct subject_summary {
   std::string subject;
   std::optional<std::int32_t> version = {};

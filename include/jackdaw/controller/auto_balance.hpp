@@ -55,7 +55,7 @@ struct balance_survey;
 class balancer {
  public:
   // Reads every partition and sometimes plans, so it belongs on a worker. A step that was not applied is repeated.
-  // A broker without a sample, such as one of release 0.2.0, is filled without a check of its disks.
+  // A broker without a sample is filled without a check of its disks.
   balance_step next(const metadata::image& image, const broker_config& config, const disk_samples& samples = {});
 
  private:

@@ -33,7 +33,7 @@ struct registration {
   std::optional<metadata::fast_failover_policy> fast_failover = {};
 };
 
-// Takes over what the same process says of itself anew: an older controller may have left it out. False: it is known.
+// Applies a repeated registration of the same process. Returns false if it changes nothing.
 bool update_registration(metadata::broker_registered& known, const registration& request);
 
 struct registered {

@@ -15,7 +15,7 @@
 namespace jackdaw::metadata {
 
 // Ids that are no directory's, by which a broker says what has become of a log. The first one is KIP-858's, and stands
-// for any directory that isn't there, too; a controller of release 99aace6 knows no other.
+// for any directory that isn't there, too.
 inline constexpr uuid lost_directory{0, 1};        // it can't be used
 inline constexpr uuid read_only_directory{0, 10};  // it takes no writes or is away, and has lost nothing
 inline constexpr uuid damaged_directory{0, 11};    // it can be used, but lacks records that the broker acknowledged

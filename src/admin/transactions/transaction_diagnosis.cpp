@@ -92,7 +92,7 @@ std::set<producer_id> possibly_live(net::client& client, const std::set<producer
   if (response.body.error_code != protocol::error_code::none)
     throw refused("the transaction coordinator", response.body.error_code);
   const auto* tag = response.body.unknown_tags.find(protocol::open_producers_tag);
-  // Kafka and earlier releases ignore the tag.
+  // Kafka ignores the tag.
   if (tag == nullptr) return may_hide_transactional_ids(client) ? unlisted : std::set<producer_id>();
   std::set<producer_id> live;
   for (auto rest = tag->value; rest.size() >= sizeof(std::int64_t); rest = rest.subspan(sizeof(std::int64_t)))

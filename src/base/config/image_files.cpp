@@ -116,7 +116,7 @@ void check_ignored_variables(settings& to, const broker_config& config, const gi
                             config_text::join(names, ", ") + ". Move the settings to the file, or remove the variables";
   if (loses_quorum(to, given))
     return to.problem("Quorum setting would be ignored: the node would form a separate cluster, because " + cause);
-  // Version 0.1.0 applied the variables, so a warning alone would let an upgrade open a secured node.
+  // A warning alone would start a node without the protection that its operator has configured.
   const auto lost = lost_protection(to, config, given);
   if (lost.empty()) return to.warn("Environment variables ignored: " + cause);
   to.problem("Security setting would be ignored: only the environment enables " + lost + ", but " + cause);

@@ -9,8 +9,8 @@
 
 namespace jackdaw::broker {
 
-// Without groups, this is Kafka's format. With groups, it has a version that release 0.2.0 rejects, so that no node
-// authorizes the caller without them.
+// Without groups, this is Kafka's format. With groups, it has its own version, so that no reader can authorize the
+// caller without them.
 std::vector<std::byte> encode_forwarded_principal(const caller& from);
 // The result has no token ID.
 std::optional<authenticated_identity> decode_forwarded_principal(bytes_view bytes);

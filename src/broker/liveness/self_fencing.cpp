@@ -41,8 +41,7 @@ bool self_fencing::fence_as_partitioned() {
 }
 
 task<> self_fencing::query() {
-  // Without a broker epoch, the heartbeat is rejected, but the response has the state. With one, a controller of an
-  // older release would unfence this broker.
+  // Without a broker epoch, the heartbeat is rejected, but the response has the state.
   const broker_request request = heartbeat_request{shard_.node_id(), broker_epoch{}, shard_.image->position().index};
   const auto response = co_await send_broker_request(shard_, request);
   if (!response || response->error != protocol::error_code::stale_broker_epoch) co_return;

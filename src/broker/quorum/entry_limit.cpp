@@ -6,8 +6,8 @@
 
 namespace jackdaw::broker {
 
-// Nodes accept quorum messages of any size. The limit is the most that earlier versions accept, which is 256 MiB on a
-// connection that they opened themselves, less the message around the entry.
+// Nodes accept quorum messages of any size, so only the leader limits an entry. The limit is that of a response, less
+// the message around the entry.
 std::size_t entry_bytes_max(const shard_context& control_shard, const raft::raft_node& leader) noexcept {
   constexpr std::size_t response_bytes = 256 << 20;
   constexpr std::size_t message_overhead_bytes = 1024;

@@ -36,7 +36,7 @@ class node_claims {
     is_double,
   };
 
-  // A message comes from this address. `disk`: the sender's; zero in a greeting, and from an older program.
+  // A message comes from this address. `disk`: the sender's; zero in a greeting.
   verdict judge(const peer_address& from, const uuid& disk, const cluster_view& cluster, time_point now);
   // The process that was heard last under this id has ended.
   void forget(broker_id id) { claims_[id].has_ended = true; }

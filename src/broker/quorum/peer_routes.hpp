@@ -40,8 +40,6 @@ class peer_routes {
   std::optional<inbound_connection> route_to(broker_id id) const;
   // Whether this node opens a connection of its own to that address.
   bool connects_to(const peer_address& to) const;
-  // Whether the node has sent a message, and its last one shows release 0.2.0 or later.
-  bool is_upgraded(broker_id id) const;
 
   // `frame` is a peer_message with its size. It may be lost.
   void send(const peer_address& to, std::vector<std::byte> frame);
@@ -52,6 +50,7 @@ class peer_routes {
     std::optional<inbound_connection> route;
     uuid incarnation;  // of the process at the other end of `route`
     time_point heard;  // on `route`
+    // Its last message was forwarded, so it may not know this node's address (quorum::ask_everybody).
     bool needs_outbound = false;
   };
 

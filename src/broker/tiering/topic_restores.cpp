@@ -230,8 +230,7 @@ class topic_restorer {
     const auto response = co_await call(shard_, to_this_node(caller_), creation);
     if (!response) {
       co_return controller::refuse(code::unknown_server_error,
-                                   "The active controller did not respond, or runs release 0.3.0. Check whether the "
-                                   "topic exists");
+                                   "The active controller did not respond. Check whether the topic exists");
     }
     const auto& body = response->body;
     if (body.error_code != code::none)

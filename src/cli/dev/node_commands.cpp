@@ -73,7 +73,7 @@ void stop_cluster(const std::string& dir, bool is_dir_specified, std::chrono::mi
   if (log) ::lseek(log.get(), 0, SEEK_END);
   const cluster state = request_state(dir, is_dir_specified ? stop_cluster_request : stop_unowned_request, timeout);
   if (!state.is_stopping) {
-    throw usage("the cluster in " + dir + " belongs to a command, a test or an older release; specify a node or " +
+    throw usage("the cluster in " + dir + " belongs to a command or a test; specify a node or " +
                 "--dir, or send SIGTERM to process " + std::to_string(state.supervisor_pid));
   }
   while (is_locked(directory.get()) || (log && is_locked(log.get()))) {

@@ -142,7 +142,7 @@ sync_answer consumer_group::sync(const sync_request& r, const surroundings& s, n
     return refused_sync(wrong);
   }
   const member& m = *stored_->find(r.member_id);
-  // Coordinators of older releases told members another one of their protocols than the first.
+  // If the group was converted during a rebalance, the member has the classic group's protocol, and not its first.
   const auto protocol = std::find_if(m.classic_protocols.begin(), m.classic_protocols.end(),
                                      [&r](const auto& p) { return !r.protocol_name || p.name == *r.protocol_name; });
   const bool is_other = r.protocol_type && *r.protocol_type != consumer_protocol_type;

@@ -33,7 +33,7 @@ class Transactor:
         self.call(kafka.PRODUCE, 7, self.name + struct.pack('>hi', -1, 30_000) + data, first_error, leader)
 
     def write_commit_marker(self, topic, leader):
-        """Sends the request of a 0.2.0 coordinator, which has no partition list."""
+        """Writes a marker without a partition list, as release 0.2.0 stored them."""
         marker = struct.pack('>qh?', self.id, self.epoch, True) + b'\2' + bytes([len(topic) + 1]) + topic.encode()
         marker += b'\2' + struct.pack('>i', 0) + b'\0' + struct.pack('>i', 1000) + b'\0'
         with self.cluster.client(leader) as client:

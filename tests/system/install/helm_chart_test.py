@@ -81,7 +81,7 @@ class Rendering(unittest.TestCase):
 
     def test_selects_the_image(self):
         version = run(ROOT / 'tools/version', 'number').strip()
-        self.assert_image('jackdaw:latest', {})   # existing installs rely on this tag
+        self.assert_image('jackdaw:latest', {})   # the image of docker/build-image
         self.assert_image('a/b:latest', {'repository': 'a/b', 'reference': None})
         self.assert_image('jackdaw:20260101', {'tag': 20260101})
         self.assert_image(f'jackdaw:{version}', {'tag': ''})

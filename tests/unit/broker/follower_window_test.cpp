@@ -96,7 +96,7 @@ TEST_P(follower_window, a_delayed_fetch_from_before_a_truncation_is_not_counted)
   EXPECT_EQ(position_after(1000, 10), 4);
   EXPECT_EQ(position_after(1001, 6), 6);
   EXPECT_EQ(position_after(1001, 5), 6);
-  EXPECT_EQ(position_after(0, 10), 10) << "release 0.3.0 sends no fetch ID";
+  EXPECT_EQ(position_after(0, 10), 10) << "a fetch without an ID is not ordered";
   EXPECT_EQ(write(n1, "next").error_code, error_code::none);
   expect_equal_replicas();
 }

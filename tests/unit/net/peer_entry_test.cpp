@@ -62,7 +62,7 @@ TEST(peer_entry, no_password_of_this_node_goes_where_only_a_message_leads) {
   auto to = broker_at(security_protocol::sasl_plaintext);
   to.is_proven = false;
   EXPECT_FALSE(security_at(own, to, peer_lane::quorum, false));
-  // An older program doesn't say what kind of listener it has.
+  // The message had no valid listener type.
   EXPECT_FALSE(
       security_at(own, {broker_id{2}, "b", 9092, peer_listener::of_lane, -1, false}, peer_lane::quorum, false));
   to.security_protocol = static_cast<std::int16_t>(security_protocol::plaintext);

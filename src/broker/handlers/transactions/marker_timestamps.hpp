@@ -24,7 +24,7 @@ class marker_timestamps {
     to.add({tag, value});
   }
 
-  // Operators and earlier releases send no timestamp.
+  // Operators send no timestamp.
   static timestamp_ms read(const protocol::tagged_fields& from, timestamp_ms now) noexcept {
     const auto* field = from.find(tag);
     if (field == nullptr || field->value.size() != sizeof(std::int64_t)) return now;

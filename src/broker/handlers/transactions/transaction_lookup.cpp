@@ -8,7 +8,7 @@
 namespace jackdaw::broker {
 namespace {
 
-// The coordinator aborts the ongoing transactions of fenced producers, unless it runs an earlier release.
+// Includes the ongoing transactions of fenced producers that the coordinator has not aborted yet.
 fenced_transactions::transaction_set committable_in(const coordinator::transaction_table& table, producer_id below) {
   fenced_transactions::transaction_set found;
   for (const auto& [id, t] : table.all()) {

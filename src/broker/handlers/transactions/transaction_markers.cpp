@@ -209,7 +209,7 @@ struct marker_question : partition_question {
   std::optional<operator_marker> by_operator{};
 };
 
-// Operators and earlier releases send no tag.
+// Operators send no tag.
 void apply_marker_tag(const write_txn_markers_request& asked, std::vector<marker_question>& items) {
   const auto* raw = asked.unknown_tags.find(marker_tag::number);
   if (raw == nullptr) return;

@@ -1,5 +1,5 @@
 // Reads records that this replica needs again from the other replicas, in sync or not, and from the bucket. It fetches
-// as a debugging client, which brokers of any version serve in any role. An older broker can return corrupt bytes.
+// as a debugging client, which brokers serve in any role.
 //
 // Each call ends early once the log is truncated or closed, so the caller checks its lease afterward.
 #pragma once

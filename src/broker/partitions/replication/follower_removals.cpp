@@ -10,8 +10,8 @@
 namespace jackdaw::broker {
 namespace {
 
-// A leader reports no removals if it runs 0.2.0, or if the topic was compacted only under that release or Kafka. Any
-// gap in its committed records may then have held a tombstone or marker.
+// A leader reports no removals if the topic was compacted only under release 0.2.0 or Kafka. Any gap in its committed
+// records may then have held a tombstone or marker.
 bool may_hide_removals(const protocol::fetch_response::partition_data& response, offset from) {
   return from < response.high_watermark && response.records && !response.records->bytes().empty() &&
          response.unknown_tags.find(protocol::removal_mark_tag) == nullptr;

@@ -154,7 +154,7 @@ void follower_steps::fetch(partition& p, following& f) {
     stop_fetching(p, f);
     return resume_at(p, f, *f.disk_throttled_until);
   }
-  // A 0.3.0 leader would count the offset of a fetch that is in flight after those of the new connection.
+  // A fetch that moved to another connection would discard the records that are in flight.
   const bool stays = f.fetch && f.fetch->at.fetch_id != 0 && fetchers_.may_host(f.fetch_host, f.leader);
   const auto host = stays ? f.fetch_host : fetchers_.host_of(f.leader);
   if (host != f.fetch_host) stop_fetching(p, f);

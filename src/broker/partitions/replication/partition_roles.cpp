@@ -23,12 +23,11 @@ std::size_t uncounted_replicas(const metadata::partition_state& state) {
   return state.elr.empty() ? state.adding_replicas.size() : 0;
 }
 
-// An earlier process has written in this epoch, and some of its records may be lost. Controllers begin a new epoch
-// before they let such a broker in; a controller of the first release does when it hears that the replica lacks
-// records.
+// An earlier process has written in this epoch, and some of its records may be lost. The controller begins a new epoch
+// before it unfences such a broker. This is the leader's own check, because reusing offsets makes replicas diverge.
 bool is_outlived(const shard_context& shard, const partition& p, const metadata::partition_state& state) {
   const bool is_first_role = p.epoch() == leader_epoch{};
-  return is_first_role && !shard.storage().kept_epoch_of_present() && p.log().epochs().latest() == state.leader_epoch;
+  return is_first_role && !shard.storage().epochs().clean_shutdown && p.log().epochs().latest() == state.leader_epoch;
 }
 
 // Whether the new leader was out of sync, and its log was not compared with all that were last in sync.
@@ -405,7 +404,8 @@ bool partition_roles::fetched(partition& p, const reader_identity& reader, offse
   auto* l = p.as_leading();
   JD_ASSERT(l != nullptr && from <= p.log().log_end_offset(), from.value(), p.log().log_end_offset().value());
   const bool again = from == fetch_offset && l->core.asks_again(reader.replica, from, shard_.now.steady);
-  // A 0.3.0 follower may have sent this on a replaced connection. Its current session then reports the offset again.
+  // Fetch IDs order only one broker epoch, so this can be a delayed fetch of the follower's previous process. Its
+  // current session then reports the offset again.
   if (from < l->core.follower_end(reader.replica).value_or(from)) progress_.cursors().wake(p);
   const bool is_first_fetch = !l->core.follower_end(reader.replica);
   if (is_first_fetch) progress_.acks().measure(l->acks, reader.replica, l->core.is_in_sync(reader.replica));

@@ -46,7 +46,7 @@ std::nullopt_t reject_corrupt(const shard_context& shard, const partition& p, co
   const bool is_final = range.copy == missing_range::copy_state::missing || reader.sees_all();
   item.error = is_final ? error_code::corrupt_message : error_until_repaired(shard, p);
   if (reader.sees_all() && !reader.is_replica()) {
-    // Another replica's repair learns where the range ends. Older brokers always return their high watermark.
+    // Another replica's repair learns where the range ends.
     item.high_watermark = no_offset;
     item.last_stable_offset = range.end;
   }
