@@ -8,7 +8,6 @@
 #include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/broker/http_audit.hpp"
 #include "jackdaw/broker/proof.hpp"
-#include "jackdaw/controller/tokens.hpp"
 #include "jackdaw/net/outlets.hpp"
 #include "process.hpp"
 
@@ -227,11 +226,7 @@ std::optional<console_authenticator::session> console_authenticator::find_sessio
 // The text that a session's signature covers besides the cookie. Nothing if no such session can be valid.
 std::optional<std::string> console_authenticator::credential_of(const security::session_claims& claims) const {
   if (claims.origin == session_origin::delegation_token) return std::string();
-  if (claims.origin == session_origin::bearer_token) {
-    // Until the cluster can store revocations, brokers of release 0.2.0 may have to verify the same cookie.
-    const bool is_upgraded = controller::may_store_revocations(*broker::metadata_image_of(logins_.shard()));
-    return is_upgraded ? bearer_settings_.complete : bearer_settings_.compatible;
-  }
+  if (claims.origin == session_origin::bearer_token) return bearer_settings_;
   auto credential = claims.origin == session_origin::oidc ? oidc_settings_ : logins_.credential_of(claims.subject);
   if (credential.empty()) return std::nullopt;
   return credential;

@@ -53,7 +53,7 @@ class console_authenticator final : public console::authenticator {
   const std::string session_secret_;
   const std::string session_id_prefix_;  // random; identifies the sessions that this process issued
   // Session signatures cover these settings, so a session ends when they change.
-  const security::token_rules_fingerprints bearer_settings_;
+  const std::string bearer_settings_;
   const std::string oidc_settings_;  // empty: OpenID Connect is disabled
   mutable security::session_group_names group_names_;
   broker::session_revoker revoked_{logins_.shard()};

@@ -260,27 +260,4 @@ verdict check_mirror_acl_deletion(const metadata::image& image, const std::vecto
   return {};
 }
 
-void remember_deleted_acls(const metadata::image& image, const std::set<metadata::acl>& deleted,
-                           std::vector<metadata::record>& records) {
-  if (deleted.empty() || image.links().empty() || metadata::has_link_history(image)) return;
-  for (const auto& [name, current] : image.links()) {
-    const auto settings = link::parse_settings(current->settings);
-    if (!settings || !settings->syncs_acls) continue;
-    const access_scope scope(image, *current, {});
-    if (!scope.frozen.empty()) continue;
-    auto unknown = deleted;
-    for (const auto& copied : current->mirrored_acls) unknown.erase(copied.entry);
-    auto next = std::make_shared<metadata::cluster_link>(*current);
-    for (const auto& entry : unknown) {
-      if (entry.type == metadata::resource_type::cluster) continue;
-      const bool can_return = find_matching_topic(scope.followed, entry) != nullptr
-                                  ? entry.permission == metadata::acl_permission::allow
-                                  : find_matching_topic(scope.kept, entry) == nullptr;
-      if (can_return && next->mirrored_acls.size() < mirrored_access_entries_max)
-        next->mirrored_acls.push_back({entry, false});
-    }
-    if (*next != *current) records.emplace_back(metadata::link_changed{name, std::move(next)});
-  }
-}
-
 }  // namespace jackdaw::controller

@@ -119,7 +119,6 @@ decision<std::vector<deleted_acls>> delete_acls(const metadata::image& image,
       if (removed.insert(entry).second) out.records.push_back(metadata::acl_changed{entry, false});
     }
   }
-  remember_deleted_acls(image, removed, out.records);
   return out;
 }
 

@@ -46,7 +46,7 @@ class unfencing {
   template <class Concerns, class Must>
   bool change(Concerns concerns, Must must) {
     bool is_all = true;
-    const auto changes_max = walk_limits_for(image_).changes;
+    const auto changes_max = walk_limits{}.changes;
     // The walk that follows updates the unallocated partitions.
     visit_allocated_partitions(image_, [&](const metadata::topic& topic, partition_id p, const partition_state& state) {
       if (!concerns(state)) return;
@@ -100,8 +100,7 @@ decision<verdict> begin_shutdown(const metadata::image& image, broker_id id, bro
   const auto* broker = image.find_broker(id);
   out.reply = check_epoch(broker, id, epoch);
   if (out.reply.ok() && (!broker->shutting_down || broker->unreachable))
-    out.records.push_back(metadata::broker_changed{id, epoch, broker->fenced, true, false,
-                                                   has_full_copy && metadata::has_compact_offsets(image)});
+    out.records.push_back(metadata::broker_changed{id, epoch, broker->fenced, true, false, has_full_copy});
   return out;
 }
 

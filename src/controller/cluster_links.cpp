@@ -5,10 +5,8 @@
 
 #include <algorithm>
 
-#include "jackdaw/controller/features.hpp"
 #include "jackdaw/link/requests.hpp"
 #include "jackdaw/link/settings.hpp"
-#include "jackdaw/metadata/compact_records.hpp"
 #include "link_parts.hpp"
 
 namespace jackdaw::controller {
@@ -18,46 +16,6 @@ using metadata::cluster_link;
 using protocol::error_code;
 
 constexpr std::size_t source_cluster_id_bytes_max = 255;
-
-bool has_links_level(const metadata::image& image) {
-  return finalized_level(image, metadata::format_feature) >= metadata::cluster_links_level;
-}
-
-// Succeeds if the cluster has the feature level, or can raise it automatically.
-verdict check_links_level(const link_context& context) {
-  const auto& image = context.image;
-  if (has_links_level(image)) return {};
-  const auto is_upgraded = [](const auto& broker) {
-    return supports(*broker.value, metadata::format_feature, metadata::cluster_links_level);
-  };
-  if (image.automatic_format_level() < metadata::cluster_links_level ||
-      !std::all_of(image.brokers().begin(), image.brokers().end(), is_upgraded)) {
-    return refuse(error_code::invalid_request,
-                  "Cluster links require jackdaw.metadata.version=3, which prevents a rollback to earlier releases. "
-                  "Upgrade all nodes, then run: jackdaw cluster features jackdaw.metadata.version=3");
-  }
-  if (!context.older_voter) return {};
-  return refuse(error_code::invalid_request,
-                fmt::format("Cluster links require jackdaw.metadata.version=3, but controller {} is offline or does "
-                            "not support it. Upgrade and start it first.",
-                            context.older_voter->value()));
-}
-
-verdict requires_level_4(std::string_view what) {
-  return reject_update(
-      "{} requires jackdaw.metadata.version=4, which prevents a rollback to 0.2.0. Upgrade and start all nodes, then "
-      "run: jackdaw cluster features jackdaw.metadata.version=4",
-      what);
-}
-
-// Release 0.2.0 rejects a link that has a setting which it does not know.
-verdict check_level_3_settings(const config_map& settings) {
-  for (const auto& [key, value] : settings) {
-    if (key == link::key::excluded_topics || link::is_level_4_security_key(key))
-      return requires_level_4("Link setting " + key);
-  }
-  return {};
-}
 
 // The end stays below 2^49. A quorum recovery or a restore derives leader epochs from the next ID, and they must stay
 // well below link::source_epoch_max, so that this cluster can still be a source.
@@ -146,13 +104,6 @@ class link_updater {
       return refuse(error_code::invalid_request,
                     fmt::format("The source has this cluster's ID ({}). A link requires another cluster.", source));
     }
-    if (auto v = check_links_level(context_); !v.ok()) return v;
-    const bool raises_to_4 = context_.may_raise_to_level_4 && may_enable_compact_offsets(image_);
-    if (auto v = check_level_3_settings(settings); !v.ok() && !raises_to_4 && !has_link_history(image_)) return v;
-    if (raises_to_4 || !has_links_level(image_)) {
-      const auto level = raises_to_4 ? metadata::link_history_level : metadata::cluster_links_level;
-      out_.records.emplace_back(metadata::feature_level_set{std::string(metadata::format_feature), level});
-    }
     skip_producer_ids(context_, out_.records);
     store({random_uuid(context_.random), std::string(source), std::move(settings)});
     return {};
@@ -171,7 +122,6 @@ class link_updater {
     if (current_->settings != next.settings && current_->settings != to_settings(request_.previous_settings))
       return refuse(error_code::coordinator_not_available, "Another request has changed the link");
     if (auto v = check_link_settings(next.settings); !v.ok()) return v;
-    if (auto v = check_level_3_settings(next.settings); !v.ok() && !has_link_history(image_)) return v;
     store(std::move(next));
     return {};
   }
@@ -224,7 +174,6 @@ class link_updater {
   }
 
   verdict recopy() {
-    if (!has_link_history(image_)) return requires_level_4("link recopy");
     auto decided = recopy_mirrors(image_, *current_, request_);
     out_ = {std::move(decided.records), {{}, std::move(decided.reply)}};
     return {};

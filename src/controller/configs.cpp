@@ -3,6 +3,7 @@
 
 #include <map>
 
+#include "backup_opt_in.hpp"
 #include "config_checks.hpp"
 #include "config_edits.hpp"
 #include "config_notes.hpp"
@@ -24,9 +25,8 @@ using protocol::error_code;
 
 class config_changer {
  public:
-  config_changer(const metadata::image& image, const broker_config& config, std::optional<broker_id> older_voter)
+  config_changer(const metadata::image& image, const broker_config& config)
       : image_(image),
-        older_voter_(older_voter),
         layers_{nullptr, nullptr, &image.configs(config_resource::broker, metadata::default_broker_resource),
                 &config.settings},
         protection_(image, config) {}
@@ -44,7 +44,6 @@ class config_changer {
       out_.reply.push_back(std::move(row));
     }
     if (validate_only) out_.records.clear();
-    raise_tiered_storage_level(image_, out_.records);
     return std::move(out_);
   }
 
@@ -67,7 +66,7 @@ class config_changer {
     if (auto v = check_mirror_configs(image_, *image_.find_topic(r.name), after.configs); !v.ok()) return v;
     if (auto checked = check_topic_config(without_imported(r, config_scope::topic, after.configs), layers_); !checked)
       return refuse(error_code::invalid_config, checked.error().detail);
-    if (auto v = check_tiering(image_, r.name, after.configs, layers_, older_voter_); !v.ok()) return v;
+    if (auto v = check_tiering(image_, r.name, after.configs, layers_); !v.ok()) return v;
     if (auto v = protection_.accept(config_resource::topic, r.name, after.configs); !v.ok()) return v;
     keep(r, config_scope::topic, after.configs, row);
     add_tiering_records(image_, image_.find_topic(r.name)->id(), after.configs, out_.records);
@@ -83,6 +82,7 @@ class config_changer {
     if (auto v = check_broker_resource(r.name); !v.ok()) return v;
     edited after = edit(r, config_scope::broker);
     if (!after.outcome.ok()) return after.outcome;
+    if (r.name == metadata::default_broker_resource) adjust_backup_opt_in(r, before(r), after.configs);
     config_map changed;
     for (const config_edit& e : r.edits) {
       const auto at = after.configs.find(e.key);
@@ -176,7 +176,6 @@ class config_changer {
   }
 
   const metadata::image& image_;
-  std::optional<broker_id> older_voter_;
   config_layers layers_;
   protection_guard protection_;
   decision<std::vector<altered_resource>> out_;
@@ -186,20 +185,19 @@ class config_changer {
 
 decision<std::vector<altered_resource>> alter_configs(const metadata::image& image,
                                                       const protocol::alter_configs_request& request,
-                                                      const broker_config& config,
-                                                      std::optional<broker_id> older_voter) {
+                                                      const broker_config& config) {
   std::vector<resource_edits> resources;
   for (const auto& r : request.resources) {
     resource_edits edits{r.resource_type, r.resource_name, {}, true};
     for (const auto& c : r.configs) edits.edits.push_back({c.name, edit_kind::set, c.value});
     resources.push_back(std::move(edits));
   }
-  return config_changer(image, config, older_voter).decide(resources, request.validate_only);
+  return config_changer(image, config).decide(resources, request.validate_only);
 }
 
 decision<std::vector<altered_resource>> incremental_alter_configs(
     const metadata::image& image, const protocol::incremental_alter_configs_request& request,
-    const broker_config& config, std::optional<broker_id> older_voter) {
+    const broker_config& config) {
   std::vector<resource_edits> resources;
   for (const auto& r : request.resources) {
     if (r.resource_type == static_cast<std::int8_t>(config_resource::broker_logger)) continue;
@@ -208,7 +206,7 @@ decision<std::vector<altered_resource>> incremental_alter_configs(
       edits.edits.push_back({c.name, static_cast<edit_kind>(c.config_operation), c.value});
     resources.push_back(std::move(edits));
   }
-  return config_changer(image, config, older_voter).decide(resources, request.validate_only);
+  return config_changer(image, config).decide(resources, request.validate_only);
 }
 
 }  // namespace jackdaw::controller

@@ -35,13 +35,12 @@ std::string without_specials(std::string_view name) {
 class topic_creator {
  public:
   topic_creator(const metadata::image& image, const create_topics_request& request, const broker_config& config,
-                random_source& random, mutation_quota* quota, std::optional<broker_id> older_voter)
+                random_source& random, mutation_quota* quota)
       : image_(image),
         request_(request),
         config_(config),
         random_(random),
         quota_(quota),
-        older_voter_(older_voter),
         brokers_(brokers_for_placement(image)),
         layers_{nullptr, nullptr, &image.configs(metadata::config_resource::broker, metadata::default_broker_resource),
                 &config.settings} {}
@@ -150,7 +149,7 @@ class topic_creator {
       return refuse(error_code::invalid_config, "Null value not supported for topic configs: " + nulls);
     if (auto r = check_topic_config(row.configs, layers_); !r)
       return refuse(error_code::invalid_config, r.error().detail);
-    if (auto v = check_tiering(image_, t.name, row.configs, layers_, older_voter_); !v.ok()) return v;
+    if (auto v = check_tiering(image_, t.name, row.configs, layers_); !v.ok()) return v;
     row.notes = notes_on_effects(config_scope::topic, row.configs);
     return {};
   }
@@ -214,7 +213,6 @@ class topic_creator {
   const broker_config& config_;
   random_source& random_;
   mutation_quota* quota_;
-  std::optional<broker_id> older_voter_;
   std::vector<placement_broker> brokers_;
   config_layers layers_;
   bool in_bounds_ = true;
@@ -227,11 +225,9 @@ class topic_creator {
 
 decision<std::vector<created_topic>> create_topics(const metadata::image& image, const create_topics_request& request,
                                                    const broker_config& config, random_source& random,
-                                                   mutation_quota* quota, std::optional<std::int32_t> lazy_threshold,
-                                                   std::optional<broker_id> older_voter) {
-  auto out = topic_creator(image, request, config, random, quota, older_voter).decide();
+                                                   mutation_quota* quota, std::optional<std::int32_t> lazy_threshold) {
+  auto out = topic_creator(image, request, config, random, quota).decide();
   defer_allocation(image, lazy_threshold.value_or(config.lazy_partitions_threshold), out.records);
-  raise_tiered_storage_level(image, out.records);
   return out;
 }
 

@@ -6,7 +6,7 @@
 
 #include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/controller/replication_defaults.hpp"
-#include "jackdaw/metadata/compact_records.hpp"
+#include "jackdaw/metadata/format_version.hpp"
 
 namespace jackdaw::controller {
 namespace {
@@ -15,7 +15,7 @@ using protocol::error_code;
 
 constexpr feature_range supported[] = {{eligible_replicas_feature, 0, eligible_replicas_level},
                                        {groups_feature, 0, groups_level},
-                                       {metadata::format_feature, 0, metadata::format_level_max},
+                                       {metadata::format_feature, 0, metadata::format_level},
                                        {voters_feature, 0, voters_level},
                                        {metadata_version_feature, 7, metadata_version_level},
                                        {share_groups_feature, 0, dead_letters_level},
@@ -30,12 +30,6 @@ using requested_feature = protocol::update_features_request::feature_update_key;
 change_type type_of(const requested_feature& asked, std::int16_t version) {
   if (version == 0) return asked.allow_downgrade ? change_type::safe_downgrade : change_type::upgrade;
   return static_cast<change_type>(asked.upgrade_type);
-}
-
-// Every broker knows the levels of these features: they are older than the feature lists in registrations.
-bool is_older_than_registrations(std::string_view feature, std::int16_t level) {
-  if (feature == metadata_version_feature) return level <= stored_metadata_version_level;
-  return feature == eligible_replicas_feature || feature == voters_feature;
 }
 
 std::optional<broker_id> broker_without(const metadata::image& image, std::string_view feature, std::int16_t level) {
@@ -58,9 +52,7 @@ std::optional<std::string> why_not(const metadata::image& image, const requested
                                    [&asked](const feature_range& f) { return f.name == asked.feature; });
   if (range == std::end(supported)) return "unknown feature";
   if (level < range->min || level > range->max) return range_text(*range);
-  // An upgrade is measured by the stored level, so that scripts which ask for 4.3 go on working.
-  const auto now =
-      type == change_type::upgrade ? stored_level(image, asked.feature) : finalized_level(image, asked.feature);
+  const auto now = image.feature_level(asked.feature);
   if (const auto lacking = level > now ? broker_without(image, asked.feature, level) : std::nullopt) {
     return "broker " + std::to_string(lacking->value()) +
            " does not support it: upgrade the broker first, or unregister it if it was permanently removed";
@@ -70,7 +62,7 @@ std::optional<std::string> why_not(const metadata::image& image, const requested
     return "the current level is " + std::to_string(now) + ", and lowering it requires a safe or unsafe downgrade";
   if (asked.feature == eligible_replicas_feature) return std::nullopt;  // walks remove the eligible replicas
   if (asked.feature == transactions_feature) {
-    // Producers can go back to the older protocol; but with level 0 no coordinator would end the stored transactions.
+    // Producers can go back to the older protocol, but upgrade_metadata() would raise level 0 again.
     return level > 0 ? std::nullopt
                      : std::optional<std::string>("the level must stay at 1 or higher once transactions are enabled");
   }
@@ -98,26 +90,8 @@ void settle_min_insync_replicas(const metadata::image& image, const broker_confi
 
 }  // namespace
 
-std::int16_t stored_level(const metadata::image& image, std::string_view feature) {
-  return image.feature_level(feature);
-}
-
-std::int16_t finalized_level(const metadata::image& image, std::string_view feature) {
-  const auto stored = stored_level(image, feature);
-  if (feature != metadata_version_feature || stored < stored_metadata_version_level || image.is_imported())
-    return stored;
-  auto level = metadata_version_level;
-  while (level > stored && broker_without(image, feature, level)) --level;
-  return std::max(level, stored);
-}
-
 bool keeps_eligible_replicas(const metadata::image& image) {
-  return stored_level(image, eligible_replicas_feature) >= eligible_replicas_level;
-}
-
-bool serves_transactions(const metadata::image& image) {
-  // Kafka supports transactions at level 0.
-  return stored_level(image, transactions_feature) > 0 || image.is_imported();
+  return image.feature_level(eligible_replicas_feature) >= eligible_replicas_level;
 }
 
 std::span<const feature_range> supported_features() noexcept { return supported; }
@@ -133,7 +107,6 @@ std::vector<metadata::feature_support> features_of_registration() {
 }
 
 bool supports(const metadata::broker_registered& broker, std::string_view feature, std::int16_t level) {
-  if (broker.features.empty()) return is_older_than_registrations(feature, level);
   return std::any_of(broker.features.begin(), broker.features.end(),
                      [&](const auto& f) { return f.name == feature && level >= f.min && level <= f.max; });
 }
@@ -154,25 +127,18 @@ decision<updated_features> update_features(const metadata::image& image,
   }
   if (request.validate_only) return out;
   for (const auto& [feature, level] : wanted) {
-    if (stored_level(image, feature) == level) continue;
+    if (image.feature_level(feature) == level) continue;
     out.records.push_back(metadata::feature_level_set{std::string(feature), level});
     if (feature == eligible_replicas_feature && level > 0) settle_min_insync_replicas(image, config, out.records);
   }
   return out;
 }
 
-bool may_enable_compact_offsets(const metadata::image& image) {
-  return !metadata::has_compact_offsets(image) && image.automatic_format_level() >= metadata::compact_offsets_level &&
-         !broker_without(image, metadata::format_feature, metadata::compact_offsets_level);
-}
-
-std::vector<metadata::record> records_of_new_cluster(std::string cluster_id, const broker_config& config) {
-  std::vector<metadata::record> out{metadata::cluster_created{std::move(cluster_id), metadata::format_level_max}};
-  for (const auto& f : supported) {
-    if (f.name == metadata::format_feature) continue;  // raised when it is first needed
-    const auto level = f.name == metadata_version_feature ? stored_metadata_version_level : f.max;
-    out.push_back(metadata::feature_level_set{std::string(f.name), level});
-  }
+std::vector<metadata::record> records_of_new_cluster(std::string cluster_id, const broker_config& config,
+                                                     std::string session_key) {
+  std::vector<metadata::record> out{
+      metadata::cluster_created{std::move(cluster_id), metadata::format_level, std::move(session_key)}};
+  for (const auto& f : supported) out.push_back(metadata::feature_level_set{std::string(f.name), f.max});
   store_cluster_min_isr(config, out);
   begin_cluster_formation(config, out);
   if (setting<bool>(config, "jackdaw.self.healing.enable.for.new.cluster")) {

@@ -98,12 +98,7 @@ class acl_planner {
       }
     }
     plan_.next.mirrored_acls.clear();
-    const bool has_history = metadata::has_link_history(image_);
-    for (const auto& [entry, is_owned] : next_) {
-      // Release 0.2.0 would take it for the link's own.
-      if (!is_owned && !has_history && exists(entry)) continue;
-      plan_.next.mirrored_acls.push_back({entry, is_owned});
-    }
+    for (const auto& [entry, is_owned] : next_) plan_.next.mirrored_acls.push_back({entry, is_owned});
   }
 
  private:

@@ -133,7 +133,7 @@ void remember_failbacks(const metadata::image& image, const std::set<uuid>& topi
 void remember_deleted_topics(const metadata::image& image, const std::set<uuid>& topics,
                              std::vector<metadata::record>& records) {
   remember_failbacks(image, topics, records);
-  if (image.links().empty() || !metadata::has_link_history(image)) return;
+  if (image.links().empty()) return;
   std::map<std::string, std::shared_ptr<metadata::cluster_link>> changed;
   for (const uuid& id : topics) {
     const auto* mirror = image.find_mirror(id);

@@ -6,9 +6,6 @@ namespace jackdaw::controller {
 
 verdict add_skips(const metadata::image& image, const mirror_update& u, timestamp_ms now,
                   std::vector<metadata::record>& records) {
-  if (!metadata::has_link_history(image))
-    return reject_update("Recording skipped offsets requires jackdaw.metadata.version {}.",
-                         metadata::link_history_level);
   const auto& old = *image.find_mirror(u.topic_id);
   if (old.state != metadata::mirror_state::mirroring)
     return reject_update("Mirror topic {} is in state {}.", u.name, name_of(old.state));

@@ -6,7 +6,6 @@
 #include "jackdaw/base/quorum_recovery.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
 #include "partition_change.hpp"
-#include "tiered_topics.hpp"
 
 namespace jackdaw::controller {
 namespace {
@@ -84,8 +83,6 @@ std::vector<metadata::record> decide_root(const metadata::image& image,
   if (!image.remote_roots().empty() && image.remote_roots().back() != request.current_root) return {};
   if (is_valid_root(request.proposed_root)) {
     const auto generation = image.remote_roots().empty() ? 0 : recovery_generation(image.position().term);
-    // Without the generation, leaders would not search the previous root for the uploads that the recovery lost.
-    if (generation != 0 && !metadata::has_remote_ownership(image)) return {};
     std::vector<metadata::record> records{metadata::remote_root_added{std::string(request.proposed_root), generation}};
     // The permission was given for other roots than the one that is now inherited.
     const std::string key = "jackdaw.remote.storage.delete.inherited";
@@ -95,7 +92,7 @@ std::vector<metadata::record> decide_root(const metadata::image& image,
     }
     return records;
   }
-  if (!metadata::has_remote_ownership(image) || request.claim_sequence != image.claim().sequence + 1) return {};
+  if (request.claim_sequence != image.claim().sequence + 1) return {};
   metadata::remote_claim claim{request.claim_sequence, request.claim_token, request.broker_id,
                                request.claim_interval_ms, request.owns_inherited};
   claim.restarted_from = request.restarted_from;
@@ -153,7 +150,7 @@ std::vector<metadata::record> transfer_leaders(const metadata::image& image,
   std::set<std::pair<uuid, partition_id>> seen;
   for (const auto& item : request.updates) {
     if (static_cast<remote_action>(item.action) != remote_action::transfer_leader) continue;
-    if (!metadata::has_remote_ownership(image) || !image.is_tiered(item.topic_id)) continue;
+    if (!image.is_tiered(item.topic_id)) continue;
     const auto* state = image.find_partition(item.topic_id, item.partition_index);
     if (state == nullptr || state->is_unallocated || state->leader != request.broker_id ||
         state->leader_epoch != item.leader_epoch || !seen.emplace(item.topic_id, item.partition_index).second)
@@ -171,11 +168,9 @@ std::vector<metadata::record> transfer_leaders(const metadata::image& image,
 }
 
 decision<altered_remote_logs> alter_remote_logs(const metadata::image& image,
-                                                const protocol::alter_remote_logs_request& request,
-                                                std::optional<broker_id> older_voter) {
+                                                const protocol::alter_remote_logs_request& request) {
   decision<altered_remote_logs> out;
   out.reply.outcome = check_epoch(image.find_broker(request.broker_id), request.broker_id, request.broker_epoch);
-  if (out.reply.outcome.ok()) out.reply.outcome = check_tiered_storage_level(image, older_voter);
   if (!out.reply.outcome.ok()) return out;
   // Later entries can depend on earlier ones. A record that failed to apply would stop every node.
   metadata::image_builder trial(std::make_shared<const metadata::image>(image));
@@ -195,7 +190,6 @@ decision<altered_remote_logs> alter_remote_logs(const metadata::image& image,
     if (const auto* name = trial.current().remote_deletions().find(deletion))
       add(metadata::remote_deletion_changed{deletion.topic, deletion.generation, *name, false});
   }
-  raise_tiered_storage_level(image, out.records);
   return out;
 }
 

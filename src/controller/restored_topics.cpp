@@ -8,13 +8,8 @@
 namespace jackdaw::controller {
 namespace {
 
-verdict check_restored_topic(const metadata::image& image, const protocol::create_restored_topic_request& request) {
+verdict check_restored_topic(const protocol::create_restored_topic_request& request) {
   using protocol::error_code;
-  if (!metadata::has_remote_ownership(image)) {
-    return refuse(error_code::invalid_request,
-                  "A topic restore requires jackdaw.metadata.version=4. Upgrade all nodes, then run: jackdaw cluster "
-                  "features jackdaw.metadata.version=4");
-  }
   if (is_internal_topic(request.name))
     return refuse(error_code::invalid_request, "Records cannot be restored into an internal topic.");
   if (request.first_epoch <= leader_epoch{0})
@@ -29,7 +24,7 @@ decision<created_topic> create_restored_topic(const metadata::image& image,
                                               const broker_config& config, random_source& random,
                                               mutation_quota* quota) {
   decision<created_topic> out;
-  out.reply.outcome = check_restored_topic(image, request);
+  out.reply.outcome = check_restored_topic(request);
   if (!out.reply.outcome.ok()) return out;
   protocol::create_topics_request creation;
   creation.validate_only = request.validate_only;

@@ -6,7 +6,6 @@
 #include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/base/config_topic.hpp"
 #include "jackdaw/controller/topic_names.hpp"
-#include "jackdaw/metadata/compact_records.hpp"
 #include "jackdaw/metadata/remote_updates.hpp"
 
 namespace jackdaw::controller {
@@ -67,32 +66,8 @@ verdict check_stores(const metadata::image& image) {
 
 }  // namespace
 
-verdict check_tiered_storage_level(const metadata::image& image, std::optional<broker_id> older_voter) {
-  if (metadata::has_tiered_storage_level(image)) return {};
-  const std::string problem = "remote.storage.enable=true requires jackdaw.metadata.version=2";
-  if (!metadata::allows_tiered_storage(image)) {
-    return refuse(error_code::invalid_config, problem +
-                                                  ", which prevents a rollback to 0.1.0. Upgrade all nodes, then run: "
-                                                  "jackdaw cluster features jackdaw.metadata.version=2");
-  }
-  if (!older_voter) return {};
-  return refuse(error_code::invalid_config, problem + ", but controller " + std::to_string(older_voter->value()) +
-                                                " is offline or does not support it. Upgrade and start it first.");
-}
-
-void raise_tiered_storage_level(const metadata::image& image, std::vector<metadata::record>& records) {
-  const auto needs_level = [](const metadata::record& r) {
-    return std::holds_alternative<metadata::remote_topic_changed>(r) ||
-           std::holds_alternative<metadata::remote_root_added>(r);
-  };
-  if (metadata::has_tiered_storage_level(image) || std::ranges::none_of(records, needs_level)) return;
-  // defer_allocation() may have set a lower level.
-  if (!std::holds_alternative<metadata::feature_level_set>(records.front())) records.emplace(records.begin());
-  records.front() = metadata::feature_level_set{std::string(metadata::format_feature), metadata::tiered_storage_level};
-}
-
 verdict check_tiering(const metadata::image& image, std::string_view topic, const config_map& configs,
-                      const config_layers& layers, std::optional<broker_id> older_voter) {
+                      const config_layers& layers) {
   const auto* existing = image.find_topic(topic);
   const bool was_tiered = existing != nullptr && image.is_tiered(existing->id());
   if (!topic_flag(configs, "remote.storage.enable")) {
@@ -104,7 +79,6 @@ verdict check_tiering(const metadata::image& image, std::string_view topic, cons
   }
   if (!was_tiered) {
     if (auto v = check_stores(image); !v.ok()) return v;
-    if (auto v = check_tiered_storage_level(image, older_voter); !v.ok()) return v;
   }
   if (is_internal_topic(topic) || topic_flag(configs, "jackdaw.schema.registry.view"))
     return refuse(error_code::invalid_config, "remote.storage.enable=true is not supported for internal topics.");

@@ -11,14 +11,9 @@
 
 namespace jackdaw::controller {
 
-// Succeeds if the cluster has the feature level, or can raise it automatically.
-verdict check_tiered_storage_level(const metadata::image& image, std::optional<broker_id> older_voter);
-// Puts the feature level in front of `records` if they need it.
-void raise_tiered_storage_level(const metadata::image& image, std::vector<metadata::record>& records);
-
 // For a new or existing topic, whose proposed `configs` have passed check_topic_config().
 verdict check_tiering(const metadata::image& image, std::string_view topic, const config_map& configs,
-                      const config_layers& layers, std::optional<broker_id> older_voter);
+                      const config_layers& layers);
 // Rejects configs of one broker, or of all, that would make the configuration of a tiered topic invalid.
 verdict check_tiered_defaults(const metadata::image& image, std::string_view broker, const config_map& configs,
                               const config_layers& layers);

@@ -2,8 +2,6 @@
 
 #include <algorithm>
 
-#include "jackdaw/controller/features.hpp"
-#include "jackdaw/metadata/compact_records.hpp"
 #include "jackdaw/metadata/session_revocations.hpp"
 
 namespace jackdaw::controller {
@@ -103,21 +101,9 @@ decision<revoked_tokens> revoke_tokens_of(const metadata::image& image, std::str
   return out;
 }
 
-bool may_store_revocations(const metadata::image& image) {
-  return metadata::has_compact_offsets(image) || (may_enable_compact_offsets(image) && !image.is_imported());
-}
-
 decision<stored_revocations> store_revocations(const metadata::image& image, const std::string& principal,
-                                               const metadata::session_revocations& added, bool voters_support_level) {
+                                               const metadata::session_revocations& added) {
   decision<stored_revocations> out;
-  if (!metadata::has_compact_offsets(image)) {
-    if (!voters_support_level || !may_store_revocations(image)) {
-      out.reply.outcome = refuse(error_code::unsupported_version, "jackdaw.metadata.version is below level 4");
-      return out;
-    }
-    out.records.emplace_back(
-        metadata::feature_level_set{std::string(metadata::format_feature), metadata::compact_offsets_level});
-  }
   for (auto& one : metadata::add_revocations(image.revocations(), principal, added))
     out.records.emplace_back(std::move(one));
   return out;

@@ -3,34 +3,16 @@
 #include <algorithm>
 #include <boost/container/small_vector.hpp>
 
-#include "jackdaw/controller/features.hpp"
 #include "jackdaw/controller/replication_defaults.hpp"
-#include "jackdaw/metadata/compact_records.hpp"
 #include "partition_steps.hpp"
 #include "placement.hpp"
 
 namespace jackdaw::controller {
-namespace {
-
-// A new cluster raises the level only when it needs it, so that nodes of release 0.1.0 can join until then.
-bool may_raise_format(const metadata::image& image) {
-  return image.automatic_format_level() >= metadata::compact_partitions_level &&
-         std::all_of(image.brokers().begin(), image.brokers().end(), [](const auto& broker) {
-           return supports(*broker.value, metadata::format_feature, metadata::compact_partitions_level);
-         });
-}
-
-}  // namespace
 
 void defer_allocation(const metadata::image& image, std::int32_t threshold, std::vector<metadata::record>& records) {
   const auto added = std::ranges::count_if(
       records, [](const auto& r) { return std::holds_alternative<metadata::partition_created>(r); });
   if (threshold < 0 || added == 0 || static_cast<std::int64_t>(image.partition_count()) + added <= threshold) return;
-  if (!metadata::has_compact_partitions(image)) {
-    if (!may_raise_format(image)) return;
-    records.insert(records.begin(), metadata::feature_level_set{std::string(metadata::format_feature),
-                                                                metadata::compact_partitions_level});
-  }
   uuid id;
   std::string_view name;
   for (auto& r : records) {

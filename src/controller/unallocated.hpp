@@ -10,7 +10,6 @@
 namespace jackdaw::controller {
 
 // Marks the partitions that `records` create as unallocated if the cluster then has more than `threshold` partitions.
-// Raises the feature level first, if necessary and permitted.
 void defer_allocation(const metadata::image& image, std::int32_t threshold, std::vector<metadata::record>& records);
 
 // The ISR that an unallocated partition should have.

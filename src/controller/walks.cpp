@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "jackdaw/base/assert.hpp"
-#include "jackdaw/metadata/compact_records.hpp"
 #include "partition_change.hpp"
 #include "partition_steps.hpp"
 #include "partition_visits.hpp"
@@ -58,10 +57,6 @@ class reconciling_walk {
 };
 
 }  // namespace
-
-walk_limits walk_limits_for(const metadata::image& image) {
-  return metadata::has_compact_partitions(image) ? walk_limits{.changes = 5000, .partitions = 50'000} : walk_limits{};
-}
 
 decision<walked<walk_cursor>> reconcile_partitions(const metadata::image& image, const broker_config& config,
                                                    const walk_cursor& from, const walk_limits& limits) {

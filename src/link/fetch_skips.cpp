@@ -53,21 +53,12 @@ void fetch_state::on_prefetch(const start_check& prefetch, const row& data, fetc
   p->is_confirmed = false;  // the session has not returned an entry yet
 }
 
-void fetch_state::store_logged_skips() {
-  stores_skips_ = true;
-  unrecorded_.merge(only_logged_);
-  only_logged_.clear();
-}
-
 std::vector<skipped_range> fetch_state::take_skips() {
   std::vector<skipped_range> ranges;
   for (const auto& key : std::exchange(unrecorded_, {})) {
     const auto* p = find(key);
-    if (p != nullptr && p->logged_skips) only_logged_.insert(key);  // until it is stored
     if (p == nullptr || !p->position || !topics_.at(key.topic).source.is_active) continue;
-    if (stores_skips_ && p->logged_skips) {
-      ranges.push_back(*p->logged_skips);
-    } else if (p->skip) {
+    if (p->skip) {
       ranges.push_back(*p->skip);
     } else if (p->position->log_end == offset{0}) {
       ranges.push_back({key, p->source_start, p->source_start});
@@ -83,19 +74,7 @@ void fetch_state::on_skip(const skipped_range& range, skip_outcome outcome, time
     unrecorded_.insert(range.key);
     return;
   }
-  if (outcome == skip_outcome::stored && p->logged_skips && p->logged_skips->end == range.end) {
-    p->logged_skips.reset();
-    p->unstored_skips = 0;
-    only_logged_.erase(range.key);
-    if (p->skip) unrecorded_.insert(range.key);
-    return;
-  }
   if (!p->skip || p->skip->first != range.first || range.end == range.first) return;
-  if (outcome == skip_outcome::logged) {
-    p->unstored_skips += range.end - range.first;
-    p->logged_skips = {range.key, p->logged_skips ? p->logged_skips->first : range.first, range.end};
-    only_logged_.insert(range.key);
-  }
   p->source_start = range.end;
   p->skip.reset();
   p->error.clear();

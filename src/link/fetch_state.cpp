@@ -247,7 +247,7 @@ void fetch_state::for_each_status(time_point now, const std::function<void(const
       const auto lag = confirmed_lag(p);
       visit({mirror_key{id, index}, p.position ? p.position->log_end : no_offset,
              may_be_behind(p) ? no_offset : lag.source_end(), lag.lag(now), lag.idle_time(now), p.error,
-             t.source.is_active, p.unstored_skips});
+             t.source.is_active});
     }
   }
 }

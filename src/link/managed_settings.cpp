@@ -94,9 +94,4 @@ result<bearer_settings> parse_bearer_settings(const metadata::config_map& stored
       "Missing OAuth credentials for the schema registry: set bearer.auth.client.id and bearer.auth.client.secret");
 }
 
-bool is_level_4_security_key(std::string_view name) noexcept {
-  return name == key::oauth_extensions || name == key::aws_region || name == key::aws_session_token ||
-         name.starts_with("schema.registry.bearer.") || name.starts_with("sasl.kerberos.");
-}
-
 }  // namespace jackdaw::link

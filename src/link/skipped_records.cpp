@@ -17,15 +17,6 @@ std::vector<omission> skipped_records(std::string_view topic, const metadata::mi
                        total, last->first.value(), last->end.value() - 1, last - mirror.skips.begin())}};
 }
 
-std::vector<omission> unknown_skips(const metadata::image& image) {
-  if (metadata::has_link_history(image)) return {};
-  return {{omission_kind::unchecked,
-           {},
-           fmt::format("whether the source deleted records before they were copied. Below "
-                       "jackdaw.metadata.version {}, only the server log and jackdaw_link_skipped_offsets show that",
-                       metadata::link_history_level)}};
-}
-
 metadata::mirror_skips with_skip(metadata::mirror_skips before, offset first, offset end, timestamp_ms now) {
   if (!before.is_recorded()) return {end - first, first, end, now};
   const auto overlap = std::min(end, before.end) - std::max(first, before.first);

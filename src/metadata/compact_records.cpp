@@ -4,18 +4,6 @@
 
 namespace jackdaw::metadata {
 
-bool has_compact_partitions(const image& cluster) {
-  return cluster.feature_level(format_feature) >= compact_partitions_level;
-}
-
-bool has_compact_offsets(const image& cluster) {
-  return cluster.feature_level(format_feature) >= compact_offsets_level;
-}
-
-offset_encoding offset_encoding_of(const image& cluster) {
-  return has_compact_offsets(cluster) ? offset_encoding::packed : offset_encoding::plain;
-}
-
 void partitions_writer::add(const uuid& topic_id, partition_id p, const partition_state& state) {
   auto& [states, topics] = record_;
   const auto [index, is_new] = index_by_hash_.try_emplace(hash_state(state));
@@ -41,11 +29,7 @@ bool partitions_writer::is_full() const noexcept {
 
 partitions_stored partitions_writer::take() { return std::exchange(*this, {}).record_; }
 
-std::vector<record> compact_records(const image& before, std::vector<record> records) {
-  // The decision that raises the level can already contain unallocated partitions. Release 0.1.0 would ignore the flag
-  // in a `partition_created` record.
-  const auto* first = records.empty() ? nullptr : std::get_if<feature_level_set>(&records.front());
-  if (!has_compact_partitions(before) && (first == nullptr || first->name != format_feature)) return records;
+std::vector<record> compact_records(std::vector<record> records) {
   std::vector<record> out;
   partitions_writer writer;
   for (auto& r : records) {

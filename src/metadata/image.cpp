@@ -104,19 +104,13 @@ void image::for_each_record(const std::function<void(record)>& yield) const {
   for (const auto& [name, level] : features_) yield(feature_level_set{name, level});
   for (const auto& [id, broker] : brokers_) yield(*broker);
   std::size_t partitions = 0;
-  const bool is_compact = has_compact_partitions(*this);
   partitions_writer writer;
   for (const auto& [id, topic] : topics_) {
     partitions += static_cast<std::size_t>(topic->partition_count());
     yield(topic_created{topic->name(), id, topic->restored_epoch()});
     for (std::int32_t p = 0; p < topic->partition_count(); ++p) {
-      const auto& state = topic->partition(partition_id{p});
-      if (is_compact) {
-        writer.add(id, partition_id{p}, state);
-        if (writer.is_full()) yield(writer.take());
-      } else {
-        yield(partition_created{id, partition_id{p}, state});
-      }
+      writer.add(id, partition_id{p}, topic->partition(partition_id{p}));
+      if (writer.is_full()) yield(writer.take());
     }
   }
   if (!writer.empty()) yield(writer.take());

@@ -1,5 +1,4 @@
 // The cluster link part of the image and of its builder.
-#include "jackdaw/metadata/compact_records.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
 #include "jackdaw/metadata/link_records.hpp"
 
@@ -17,8 +16,6 @@ bool link_changed::operator==(const link_changed& other) const {
 bool mirror_changed::operator==(const mirror_changed& other) const {
   return topic == other.topic && *mirror == *other.mirror;
 }
-
-bool has_link_history(const image& cluster) { return cluster.feature_level(format_feature) >= link_history_level; }
 
 std::int64_t mirror_topic::skipped_offsets() const noexcept {
   std::int64_t total = 0;

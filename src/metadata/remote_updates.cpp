@@ -1,11 +1,8 @@
 #include "jackdaw/metadata/remote_updates.hpp"
 
-#include "jackdaw/base/crc32c.hpp"
-#include "jackdaw/metadata/compact_records.hpp"
-
 #include <algorithm>
 
-#include "jackdaw/metadata/compact_records.hpp"
+#include "jackdaw/base/crc32c.hpp"
 
 namespace jackdaw::metadata {
 namespace {
@@ -53,7 +50,6 @@ struct change_evaluator {
 
   const remote_log& log;
   std::int64_t root_count;
-  bool has_ownership;
   remote_log_changed& record;
 
   update_status operator()(const append_range& append) const {
@@ -106,7 +102,7 @@ struct change_evaluator {
   update_status operator()(const mark_searched& mark) const {
     if (mark.recovery_generation <= log.searched_generation) return applied;
     record.searched_generation = mark.recovery_generation;
-    return has_ownership ? applicable : rejected;
+    return applicable;
   }
 
   update_status status_of_range(const remote_range& range) const {
@@ -128,26 +124,12 @@ bool is_upload_to_earlier_root(const image& cluster, const remote_update& update
          append->range.root.value() + 1 < std::ssize(cluster.remote_roots());
 }
 
-bool supports_level(const broker_registered& broker, std::string_view feature, std::int16_t level) {
-  return std::ranges::any_of(broker.features, [&](const auto& f) { return f.name == feature && f.max >= level; });
-}
-
 }  // namespace
 
-bool has_tiered_storage_level(const image& cluster) {
-  return cluster.feature_level(format_feature) >= tiered_storage_level;
+bool has_remote_store(const broker_registered& broker) {
+  return std::ranges::any_of(broker.features,
+                             [](const auto& f) { return f.name == remote_store_feature && f.max >= 1; });
 }
-
-bool allows_tiered_storage(const image& cluster) {
-  const auto is_ready = [](const auto& b) { return supports_level(*b.value, format_feature, tiered_storage_level); };
-  return has_tiered_storage_level(cluster) ||
-         (cluster.automatic_format_level() >= tiered_storage_level &&
-          std::all_of(cluster.brokers().begin(), cluster.brokers().end(), is_ready));
-}
-
-bool has_remote_ownership(const image& cluster) { return has_compact_offsets(cluster); }
-
-bool has_remote_store(const broker_registered& broker) { return supports_level(broker, remote_store_feature, 1); }
 
 broker_id maintenance_broker(const image& cluster) {
   const auto is_eligible = [](const broker_registered* b) {
@@ -191,7 +173,7 @@ update_verdict evaluate(const image& cluster, const remote_update& update) {
   remote_log_changed change{update.topic,   update.partition,  log.start,
                             log.deleted_to, log.expired_bytes, log.expired_segments};
   change.searched_generation = log.searched_generation;
-  const change_evaluator evaluator{log, std::ssize(cluster.remote_roots()), has_remote_ownership(cluster), change};
+  const change_evaluator evaluator{log, std::ssize(cluster.remote_roots()), change};
   const auto status = std::visit(evaluator, update.change);
   if (status != applicable && status != blocked) return {status};
   if (update.epoch < state->leader_epoch || is_upload_to_earlier_root(cluster, update)) return {rejected};

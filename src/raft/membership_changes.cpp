@@ -22,8 +22,8 @@ result<void> check_caught_up(const voter& v, const progress* p, raft_index last,
     return fail(errc::busy, name + " replicates the metadata log with directory ID " + to_string(p->directory) +
                                 ", not " + to_string(v.directory));
   }
-  if (config.allows_partial_copies && p->copy == copy_state::unknown)
-    return fail(errc::busy, name + " has not reported its copy of the metadata log; upgrade it, or retry");
+  if (p->copy == copy_state::unknown)
+    return fail(errc::busy, name + " has not reported its copy of the metadata log yet; retry");
   if (is_partial(p->copy) || (p->was_surplus && p->copy != copy_state::full))
     return fail(errc::busy, name +
                                 " has a partial copy of the metadata log; add controller to its process.roles, "

@@ -51,14 +51,13 @@ progress* copy_planner::plan(std::map<broker_id, progress>& followers, const lea
     end_failed_upgrade(p, leader);
     // An uncommitted removal of a voter can still be undone.
     const bool is_observer = !leader.voters.contains(id) && leader.are_voters_committed;
-    p.is_surplus = config.allows_partial_copies && is_observer && p.copy == copy_state::optional_full &&
-                   full >= config.full_observers;
+    p.is_surplus = is_observer && p.copy == copy_state::optional_full && full >= config.full_observers;
     p.was_surplus = p.was_surplus || p.is_surplus;
     upgrading += is_upgrading(p) ? 1 : 0;
     if (p.awaits_upgrade() || !is_keeping_up(p, leader, config)) continue;
     full += is_observer && p.copy == copy_state::optional_full ? 1 : 0;
     if (!is_partial(p.copy) || !may_retry_upgrade(p, leader.now, config)) continue;
-    if (p.voter || p.copy == copy_state::partial_needs_full || !config.allows_partial_copies) required = &p;
+    if (p.voter || p.copy == copy_state::partial_needs_full) required = &p;
     if (candidate == nullptr || p.upgrade_attempts < candidate->upgrade_attempts) candidate = &p;
   }
   if (required != nullptr) return required;
@@ -71,7 +70,7 @@ progress* copy_planner::plan(std::map<broker_id, progress>& followers, const lea
 }
 
 void copy_planner::on_appended(const entry& e, const raft_config& config) {
-  const bool may_be_reduced = config.allows_partial_copies && e.kind == entry_kind::data && !e.payload->empty();
+  const bool may_be_reduced = config.reduce != nullptr && e.kind == entry_kind::data && !e.payload->empty();
   if (!may_be_reduced || !config.reduce(e.payload)->empty()) last_for_all_ = e.index;
 }
 
@@ -101,7 +100,7 @@ bool keeps_full_copy(const std::map<broker_id, progress>& followers, broker_id i
 }
 
 void fit_to_copy(append_request& request, const progress& p, const raft_config& config) {
-  if (p.voter || !config.allows_partial_copies) return;
+  if (p.voter) return;
   if (p.copy == copy_state::optional_full && p.is_surplus) request.copy = copy_request::become_partial;
   if (p.copy != copy_state::partial) return;
   request.copy = copy_request::partial;

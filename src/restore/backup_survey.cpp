@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "jackdaw/metadata/format_version.hpp"
 #include "jackdaw/metadata/remote_updates.hpp"
 #include "jackdaw/tier/discovery.hpp"
 #include "tails.hpp"
@@ -106,8 +107,7 @@ result<void> add_backups(tier::object_store& store, const metadata::image& image
                          const job_runner& run, survey& out) {
   const auto first_root = static_cast<std::size_t>(tier::first_root_of_cluster(image.remote_roots()).value());
   const auto is_described = [&image](const listed_backup& backup) {
-    return metadata::has_remote_ownership(image) &&
-           image.find_partition(backup.key.first, backup.key.second) != nullptr;
+    return !metadata::is_below_level_4(image) && image.find_partition(backup.key.first, backup.key.second) != nullptr;
   };
   const auto add = [&](const listed_backup& backup) {
     out.highest_backup_epoch = std::max(out.highest_backup_epoch, backup.highest_epoch);

@@ -8,6 +8,7 @@
 #include <memory>
 
 #include "jackdaw/controller/topic_names.hpp"
+#include "jackdaw/metadata/format_version.hpp"
 #include "jackdaw/metadata/partition_visits.hpp"
 #include "jackdaw/metadata/remote_updates.hpp"
 #include "jackdaw/restore/survey.hpp"
@@ -305,7 +306,7 @@ result<void> apply_best_checkpoint(tier::object_store& store, const metadata::im
 
 result<void> apply_checkpoint(tier::object_store& store, const metadata::image& image, const job_runner& run,
                               survey& bucket) {
-  if (!metadata::has_remote_ownership(image)) return {};
+  if (metadata::is_below_level_4(image)) return {};
   const auto checkpoints = list_checkpoints(store, image.remote_roots().back());
   if (!checkpoints) return checkpoints.error();
   return apply_best_checkpoint(store, image, *checkpoints, searches_of_stable_bucket, run, bucket);
@@ -313,7 +314,7 @@ result<void> apply_checkpoint(tier::object_store& store, const metadata::image& 
 
 result<void> find_transactional_uploads(tier::object_store& store, const snapshot& source, const job_runner& run,
                                         survey& bucket) {
-  if (!metadata::has_remote_ownership(*source.image)) return {};
+  if (metadata::is_below_level_4(*source.image)) return {};
   const bool has_producers = has_transactional_ids(source);
   std::vector<std::pair<partition_key, bool>> found;
   for (const auto& entry : bucket.partitions) found.emplace_back(entry.first, false);
@@ -348,7 +349,7 @@ result<surveyed_root> survey_at_checkpoint(tier::object_store& store, const std:
   pinned_checkpoints checkpoints(store, root);
   if (const auto done = checkpoints.pin(); !done) return done.error();
   auto surveyed = survey_latest(store, root, run);
-  if (!surveyed || !metadata::has_remote_ownership(*surveyed->source.image)) return surveyed;
+  if (!surveyed || metadata::is_below_level_4(*surveyed->source.image)) return surveyed;
   auto& [source, bucket] = *surveyed;
   const auto is_changing = checkpoints.have_changed();
   if (!is_changing) return is_changing.error();

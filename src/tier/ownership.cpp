@@ -96,12 +96,6 @@ result<std::vector<remote_claim>> list_claims(object_store& store, const std::st
   return claims;
 }
 
-result<bool> has_claims(object_store& store, const std::string& root) {
-  const auto page = store.list(claims_prefix(root), {});
-  if (!page) return page.error();
-  return !page->objects.empty();
-}
-
 const remote_claim* find_rival(const remote_claim& own, std::span<const remote_claim> listed) noexcept {
   const auto is_rival = [&own](const remote_claim& c) { return c.sequence >= own.sequence && !is_same_claim(c, own); };
   const auto found = std::find_if(listed.rbegin(), listed.rend(), is_rival);

@@ -12,7 +12,6 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
   // An omitted topic ID is zero, so short inputs reach this topic.
   builder.apply(topic_created{"t", uuid{}}).value();
   builder.apply(partition_created{uuid{}, partition_id{0}, {}}).value();
-  builder.apply(feature_level_set{std::string(format_feature), compact_partitions_level}).value();
   for (const auto& r : *records) {
     if (!builder.apply(r)) break;
   }

@@ -166,8 +166,7 @@ bool store_audit::has_complete_checkpoint() const {
 
 std::optional<violation> store_audit::pending_root_work() const {
   constexpr const char* rule = "a cluster owns its root";
-  if (image_->remote_roots().empty() || !metadata::has_remote_ownership(*image_))
-    return violation{rule, "it has no root, or its metadata version has no claims"};
+  if (image_->remote_roots().empty()) return violation{rule, "it has no root"};
   const auto claims = tier::list_claims(world_.store()->bucket(), image_->remote_roots().back()).value();
   if (!tier::is_listed(image_->claim(), claims) || tier::find_rival(image_->claim(), claims) != nullptr)
     return violation{rule, "its claim is not the newest in the bucket"};

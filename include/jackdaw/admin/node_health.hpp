@@ -42,7 +42,6 @@ node_problem remote_store_unverified(broker_id broker);
 node_problem uploads_failing(broker_id broker, std::int32_t partitions, const std::string& example);
 node_problem remote_objects_corrupt(broker_id broker, std::int32_t count, const std::string& example);
 node_problem remote_root_not_owned(const std::string& root);
-node_problem remote_root_unprotected();
 node_problem remote_checkpoint_stale(const std::string& cause);
 node_problem remote_root_disputed(const std::string& key, bool is_owner);
 node_problem remote_deletions_postponed();

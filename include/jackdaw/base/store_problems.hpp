@@ -13,7 +13,6 @@ struct store_problems {
   std::int32_t bad_objects = 0;        // corrupt or missing in the store
   std::string bad_object;              // describes one of them
   std::string root_of_other_cluster;   // this cluster's root, if another cluster owns it
-  bool is_root_unprotected = false;    // the feature level is too low for ownership
   std::string stale_checkpoint_cause;  // empty unless the newest complete checkpoint is too old
   std::string undecided_root;          // an earlier root of this cluster ID that is neither taken over nor read-only
   std::string root_dispute;            // the key of a dispute that stops deletions in this cluster's root
@@ -29,7 +28,6 @@ void copy_store_problems(const From& from, To& to) {
   to.bad_objects = from.bad_objects;
   to.bad_object = from.bad_object;
   to.root_of_other_cluster = from.root_of_other_cluster;
-  to.is_root_unprotected = from.is_root_unprotected;
   to.stale_checkpoint_cause = from.stale_checkpoint_cause;
   to.undecided_root = from.undecided_root;
   to.root_dispute = from.root_dispute;

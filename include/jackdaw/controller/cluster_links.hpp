@@ -23,8 +23,6 @@ struct link_context {
   const metadata::image& image;
   const broker_config& config;
   random_source& random;
-  std::optional<broker_id> older_voter{};  // prevents raising the feature level
-  bool may_raise_to_level_4 = false;       // all voters are known to support it
 };
 
 struct updated_link {

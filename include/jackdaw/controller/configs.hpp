@@ -26,18 +26,17 @@ std::string_view key_without_listener(std::string_view key) noexcept;
 
 // `config` is this node's: broker resources are refused unless they name it or all brokers, because clients send them
 // to the broker that they are about. The changes of a resource are made all or none, whatever happens to other
-// resources. `older_voter` prevents an automatic upgrade of jackdaw.metadata.version.
+// resources.
 
 // A resource's settings become exactly those of the request.
 decision<std::vector<altered_resource>> alter_configs(const metadata::image& image,
                                                       const protocol::alter_configs_request& request,
-                                                      const broker_config& config,
-                                                      std::optional<broker_id> older_voter = {});
+                                                      const broker_config& config);
 
 // Set, delete, append to a list, subtract from a list. Broker loggers are no cluster state: they are left out of the
 // reply, and each broker answers for its own.
 decision<std::vector<altered_resource>> incremental_alter_configs(
     const metadata::image& image, const protocol::incremental_alter_configs_request& request,
-    const broker_config& config, std::optional<broker_id> older_voter = {});
+    const broker_config& config);
 
 }  // namespace jackdaw::controller

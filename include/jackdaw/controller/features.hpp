@@ -25,15 +25,6 @@ inline constexpr std::string_view metadata_version_feature = "metadata.version";
 // The level of Kafka's metadata.version whose behaviour Jackdaw offers: 4.4-IV2. Above 4.3-IV0 it brings
 // dead-letter queues of share groups (31), ranges of addresses in ACLs (32) and UnregisterController (33).
 inline constexpr std::int16_t metadata_version_level = 33;
-// The level that a new cluster stores, 4.3-IV0: a higher one would keep out programs of release 99aace6, though the
-// levels above it change nothing in Jackdaw's records.
-inline constexpr std::int16_t stored_metadata_version_level = 30;
-// 0 if the feature is not finalized.
-std::int16_t stored_level(const metadata::image& image, std::string_view feature);
-// A feature's level as clients are told it. That is the stored level, except that metadata.version rises from
-// stored_metadata_version_level to the highest level that all registered brokers know. An imported cluster keeps
-// its level, so that the original Kafka release can start after an export.
-std::int16_t finalized_level(const metadata::image& image, std::string_view feature);
 
 // Eligible leader replicas (KIP-966): 1 on a new cluster, 0 or not set: the cluster doesn't keep them.
 inline constexpr std::string_view eligible_replicas_feature = "eligible.leader.replicas.version";
@@ -46,12 +37,9 @@ inline constexpr std::string_view voters_feature = "kraft.version";
 inline constexpr std::int16_t voters_level = 1;
 
 // How transactional producers work (KIP-890): with 2 they get a new epoch with every transaction, and needn't tell the
-// coordinator which partitions they write to. A cluster that was made before there were transactions has no level: it
-// serves no transactions until an administrator raises the level, since older nodes can't read their records. From then
-// on the level stays at least 1.
+// coordinator which partitions they write to. Only a cluster that was imported from Kafka can be at level 0.
 inline constexpr std::string_view transactions_feature = "transaction.version";
 inline constexpr std::int16_t transactions_level = 2;
-bool serves_transactions(const metadata::image& image);
 
 // Streams groups (KIP-1071): 1 on a new cluster, 0 or not set: members of streams groups are refused.
 inline constexpr std::string_view streams_feature = "streams.version";
@@ -92,11 +80,9 @@ decision<updated_features> update_features(const metadata::image& image,
                                            const protocol::update_features_request& request, std::int16_t version,
                                            const broker_config& config);
 
-// The records that a cluster begins with: its id, each feature at its highest level (but see
-// stored_metadata_version_level), and the min.insync.replicas of `config` for all brokers.
-std::vector<metadata::record> records_of_new_cluster(std::string cluster_id, const broker_config& config);
-
-// Whether the controller may raise jackdaw.metadata.version to level 4 on its own, if the voters support it.
-bool may_enable_compact_offsets(const metadata::image& image);
+// The first records of a cluster: its ID and session key, each feature at its highest level, and the
+// min.insync.replicas of `config` for all brokers.
+std::vector<metadata::record> records_of_new_cluster(std::string cluster_id, const broker_config& config,
+                                                     std::string session_key = {});
 
 }  // namespace jackdaw::controller

@@ -89,9 +89,5 @@ std::optional<double> find_quota(const metadata::image& image, const metadata::q
 
 // For DeleteAcls. Rejects a DENY that a link's source has for a topic that is still its mirror.
 verdict check_mirror_acl_deletion(const metadata::image& image, const std::vector<metadata::acl>& entries);
-// For DeleteAcls below level 4, where a link's record lacks the source's ACLs that already existed here. Adds the
-// deleted ACLs to the record, so that the link does not create them.
-void remember_deleted_acls(const metadata::image& image, const std::set<metadata::acl>& deleted,
-                           std::vector<metadata::record>& records);
 
 }  // namespace jackdaw::controller

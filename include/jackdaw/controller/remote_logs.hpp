@@ -31,10 +31,8 @@ struct altered_remote_logs {
   verdict outcome;
 };
 
-// Skips entries that don't apply: the broker reads each outcome from its own image. `older_voter` prevents an automatic
-// upgrade of jackdaw.metadata.version.
+// Skips entries that don't apply: the broker reads each outcome from its own image.
 decision<altered_remote_logs> alter_remote_logs(const metadata::image& image,
-                                                const protocol::alter_remote_logs_request& request,
-                                                std::optional<broker_id> older_voter = {});
+                                                const protocol::alter_remote_logs_request& request);
 
 }  // namespace jackdaw::controller

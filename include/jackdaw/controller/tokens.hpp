@@ -49,14 +49,11 @@ struct revoked_tokens {
 decision<revoked_tokens> revoke_tokens_of(const metadata::image& image, std::string_view principal, bool validate_only,
                                           timestamp_ms now);
 
-// Whether jackdaw.metadata.version is at level 4, or a sign-out may raise it if the voters support that level. An
-// imported cluster keeps its level.
-bool may_store_revocations(const metadata::image& image);
 struct stored_revocations {
   verdict outcome;
 };
 decision<stored_revocations> store_revocations(const metadata::image& image, const std::string& principal,
-                                               const metadata::session_revocations& added, bool voters_support_level);
+                                               const metadata::session_revocations& added);
 
 // Whether `who` may renew and see the token.
 bool is_renewer(const metadata::delegation_token& token, std::string_view who) noexcept;

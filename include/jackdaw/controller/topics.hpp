@@ -33,7 +33,7 @@ struct created_topic {
 };
 
 // `quota`, here and below, is null if there is none; changes that it doesn't allow are refused, the others are made.
-// `lazy_threshold` is the effective jackdaw.lazy.partitions.threshold; it overrides `config`.
+// `lazy_threshold` overrides jackdaw.lazy.partitions.threshold in `config`.
 //
 // One row for each name, in the order of Kafka's answers: topics that are named once, then those named twice, then the
 // metadata log. With validate_only there are rows and no records.
@@ -41,8 +41,7 @@ decision<std::vector<created_topic>> create_topics(const metadata::image& image,
                                                    const protocol::create_topics_request& request,
                                                    const broker_config& config, random_source& random,
                                                    mutation_quota* quota = nullptr,
-                                                   std::optional<std::int32_t> lazy_threshold = {},
-                                                   std::optional<broker_id> older_voter = {});
+                                                   std::optional<std::int32_t> lazy_threshold = {});
 
 struct deleted_topic {
   std::optional<std::string> name;  // nothing when an unknown id was asked for

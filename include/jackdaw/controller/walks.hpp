@@ -29,12 +29,9 @@ struct walk_cursor {
 
 // A step ends with whichever comes first.
 struct walk_limits {
-  std::size_t changes = 1000;        // records
-  std::size_t partitions = 100'000;  // looked at
+  std::size_t changes = 5000;       // records
+  std::size_t partitions = 50'000;  // looked at
 };
-
-// Steps are larger once their records are compact.
-walk_limits walk_limits_for(const metadata::image& image);
 
 template <class Cursor>
 struct walked {

@@ -83,8 +83,7 @@ struct skipped_range {
   offset first;
   offset end;
 };
-// `logged`: the feature level is too low to store the range.
-enum class skip_outcome : std::uint8_t { stored, logged, retry };
+enum class skip_outcome : std::uint8_t { stored, retry };
 
 struct fetch_effects {
   std::vector<owner_call> writes;  // views into the response
@@ -105,7 +104,6 @@ struct fetch_status {
   duration idle_time;
   std::string_view error;
   bool is_active;
-  std::int64_t unstored_skips = 0;  // offsets
 };
 
 class fetch_state {
@@ -175,8 +173,6 @@ class fetch_state {
 
   // ---- the controller. A partition passes a range only after on_skip().
   bool has_skips() const noexcept { return !unrecorded_.empty(); }
-  // Once the feature level allows it, take_skips() also returns the ranges that were only logged.
-  void store_logged_skips();
   std::vector<skipped_range> take_skips();
   void on_skip(const skipped_range& range, skip_outcome outcome, time_point now);
 
@@ -212,10 +208,8 @@ class fetch_state {
     time_point paused_at{};             // when a backoff last removed it from a session
     bool has_begun = false;             // the source's log start offset was known, so a later one means skipped records
     std::optional<skipped_range> skip;  // not recorded yet
-    std::int64_t unstored_skips = 0;
-    std::optional<skipped_range> logged_skips;  // covers all of those
-    broker_id read_replica;                     // to which the source's leader has redirected it
-    int unserved_redirects = 0;                 // since a read replica last responded without an error
+    broker_id read_replica;             // to which the source's leader has redirected it
+    int unserved_redirects = 0;         // since a read replica last responded without an error
     time_point listed_at{};
     fetch_lag lag;
     std::string error;
@@ -287,8 +281,6 @@ class fetch_state {
   std::set<std::pair<time_point, mirror_key>> due_;
   std::set<mirror_key> unrecorded_;
   std::set<mirror_key> unconfirmed_starts_;
-  std::set<mirror_key> only_logged_;
-  bool stores_skips_ = false;
   bool needs_metadata_ = false;
 };
 

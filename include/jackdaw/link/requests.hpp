@@ -21,7 +21,7 @@ enum class action : std::int8_t {
   // Only in UpdateClusterLink.
   update_mirrors = 9,
   update_access = 10,
-  // In both, with metadata::has_link_history(). Only the link coordinator accepts it in AlterClusterLink.
+  // In both. Only the link coordinator accepts it in AlterClusterLink.
   recopy = 11,
 };
 

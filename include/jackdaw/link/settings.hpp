@@ -51,7 +51,7 @@ inline constexpr std::string_view registry_logical_cluster = "schema.registry.be
 inline constexpr std::string_view registry_identity_pool = "schema.registry.bearer.auth.identity.pool.id";
 // What to copy, and how fast.
 inline constexpr std::string_view topics = "topics";
-inline constexpr std::string_view excluded_topics = "topics.exclude";  // needs metadata::has_link_history()
+inline constexpr std::string_view excluded_topics = "topics.exclude";
 inline constexpr std::string_view groups = "groups";
 inline constexpr std::string_view sync_acls = "sync.acls";
 inline constexpr std::string_view sync_quotas = "sync.quotas";
@@ -154,8 +154,6 @@ struct settings {
 result<settings> parse_settings(const metadata::config_map& stored);
 // Reads only the registry's bearer token settings.
 result<bearer_settings> parse_bearer_settings(const metadata::config_map& stored);
-// Whether this is an authentication setting that 0.2.0 rejects. AWS_MSK_IAM and GSSAPI always have one.
-bool is_level_4_security_key(std::string_view name) noexcept;
 result<void> check_link_name(std::string_view name);
 
 // Whether the value must never be shown or logged. True for unknown keys.

@@ -12,9 +12,6 @@ namespace jackdaw::link {
 // One entry for the whole topic, or none if nothing was skipped.
 std::vector<omission> skipped_records(std::string_view topic, const metadata::mirror_topic& mirror);
 
-// One entry if the feature level is too low to store skips, so that no report calls such a copy complete.
-std::vector<omission> unknown_skips(const metadata::image& image);
-
 // Adds the offsets from `first` to before `end`. Those in the last range are not counted again, so a retry is safe.
 metadata::mirror_skips with_skip(metadata::mirror_skips before, offset first, offset end, timestamp_ms now);
 

@@ -2,24 +2,12 @@
 #pragma once
 
 #include <cstdint>
-#include <string_view>
 #include <unordered_map>
 #include <vector>
 
 #include "jackdaw/metadata/image.hpp"
 
 namespace jackdaw::metadata {
-
-// Level 1 adds `partitions_stored` and `partition_state::is_unallocated`. Release 0.1.0 can read neither.
-inline constexpr std::string_view format_feature = "jackdaw.metadata.version";
-inline constexpr std::int16_t compact_partitions_level = 1;
-bool has_compact_partitions(const image& cluster);
-
-// Level 4 adds packed offsets and partial copies of the metadata log. Release 0.2.0 supports neither.
-inline constexpr std::int16_t compact_offsets_level = 4;
-inline constexpr std::int16_t format_level_max = compact_offsets_level;
-bool has_compact_offsets(const image& cluster);
-offset_encoding offset_encoding_of(const image& cluster);
 
 class partitions_writer {
  public:
@@ -38,7 +26,7 @@ class partitions_writer {
   std::size_t count_ = 0;
 };
 
-// Records with the same effect on `before`, merged if the feature level allows it.
-std::vector<record> compact_records(const image& before, std::vector<record> records);
+// Records with the same effect, in which the partition records are merged.
+std::vector<record> compact_records(std::vector<record> records);
 
 }  // namespace jackdaw::metadata

@@ -1,8 +1,8 @@
 // The transactional producers that a quorum recovery or a restore has fenced.
 //
 // Both move the next producer ID to the middle of an unused range of recovery_producer_id_step IDs, which fences all
-// lower IDs. This needs no record of its own, so it works at any feature level. Release 0.2.0 moved it to the start of
-// the range and fenced nothing; the producers that it left running are not fenced by an upgrade.
+// lower IDs. This needs no record of its own. Release 0.2.0 moved it to the start of the range and fenced nothing;
+// the producers that it left running are not fenced by an upgrade.
 #pragma once
 
 #include <cstdint>

@@ -10,11 +10,6 @@
 
 namespace jackdaw::metadata {
 
-inline constexpr std::int16_t cluster_links_level = 3;  // of jackdaw.metadata.version
-// Level 4 adds the stored fields, settings and actions of links that release 0.2.0 lacks.
-inline constexpr std::int16_t link_history_level = 4;
-bool has_link_history(const image& cluster);
-
 struct cluster_link {
   uuid id;  // a name can be reused
   std::string source_cluster_id;
@@ -23,7 +18,7 @@ struct cluster_link {
   // What the link has copied, so that it can remove entries again without touching local ones.
   std::vector<acl_changed> mirrored_acls{};
   std::vector<client_quota_changed> mirrored_quotas{};
-  // Promoted topics that were deleted here, oldest first. The link does not mirror them again. Needs level 4.
+  // Promoted topics that were deleted here, oldest first. The link does not mirror them again.
   std::vector<std::string> deleted_topics{};
   bool operator==(const cluster_link&) const = default;
 };
@@ -37,7 +32,7 @@ enum class mirror_state : std::int8_t {
   source_truncated = 4,
   source_expired = 5,  // compaction may have removed tombstones or markers before they were copied
   invalid_source = 6,  // the source returned records that cannot be stored
-  recopying = 7,       // the replicas quarantine their logs, and then it is mirrored again; needs level 4
+  recopying = 7,       // the replicas quarantine their logs, and then it is mirrored again
 };
 
 constexpr bool is_stopped(mirror_state state) noexcept {
@@ -102,7 +97,7 @@ struct mirror_topic {
   std::vector<mirror_checkpoint> checkpoints{};  // by partition; the last ones can be missing
   // The lowest delete.retention.ms that the topic had before its current one. It applies where a checkpoint is missing.
   std::optional<std::int64_t> earlier_delete_retention_ms{};
-  std::vector<mirror_skips> skips{};  // by partition; the last ones can be missing. Requires has_link_history().
+  std::vector<mirror_skips> skips{};  // by partition; the last ones can be missing
   // A recopy replaces `forks` and `since`. These keep the failback's, which still apply to groups, transactions and
   // ACLs.
   std::vector<fork_point> kept_forks{};
@@ -135,7 +130,7 @@ inline bool is_read_only_mirror(const image& cluster, const uuid& topic) noexcep
 // Whether a topic has ever failed back from the link's source, so that this cluster is the source's old primary.
 bool has_failed_back(const image& cluster, const cluster_link& link);
 // Records a failback after its topics are gone. It is an ACL, which denies a principal that does not exist, so that it
-// outlives links and needs no feature level.
+// outlives links.
 acl failback_marker_of(std::string_view source_cluster_id);
 bool is_failback_marker(const acl& entry) noexcept;
 

@@ -78,9 +78,9 @@ struct partition_state {
 
 struct cluster_created {
   std::string cluster_id;
-  // The level of jackdaw.metadata.version that the controller may finalize on its own; 0 if 0.1.0 created the cluster.
+  // The highest jackdaw.metadata.version of the release that created the cluster. 0.5.0 raises no level above it.
   std::int16_t automatic_format_level = 0;
-  // Secret; signs console sessions. The controller repeats this record, because 0.1.0 drops the key from its snapshots.
+  // Secret; signs console sessions. The controller repeats this record to add a missing key.
   std::string session_key = {};
   // Positive if the cluster was imported from Kafka. Its log starts at this index, after Kafka's broker epochs.
   std::int64_t import_index = 0;
@@ -210,7 +210,7 @@ struct broker_changed {
   bool fenced = false;
   bool shutting_down = false;
   bool unreachable = false;
-  // At the start of a controlled shutdown, with has_compact_offsets(): its copy of the metadata log is not partial.
+  // At the start of a controlled shutdown: its copy of the metadata log is not partial.
   bool has_full_copy = false;
   bool operator==(const broker_changed&) const = default;
 };
@@ -329,7 +329,7 @@ struct record : record_kinds {
 // Records that were decided together, shared by later decisions, the log and the replay. Never null or empty.
 using record_batch = std::shared_ptr<const std::vector<record>>;
 
-// `packed` requires has_compact_offsets() (compact_records.hpp).
+// The metadata log and its snapshots use `packed`.
 enum class offset_encoding : bool { plain, packed };
 
 // The payload of one raft entry, or of one piece of a snapshot (docs/development/formats/metadata.md).

@@ -47,7 +47,7 @@ struct remote_log {
   std::int64_t expired_bytes = 0;
   std::int32_t expired_segments = 0;
   std::vector<remote_range> ranges{};  // contiguous; the first contains `start`, and the last ends at `end`
-  // The latest quorum recovery whose lost uploads a leader has searched for. Always 0 below level 4.
+  // The latest quorum recovery whose lost uploads a leader has searched for.
   std::int64_t searched_generation = 0;
 
   std::int64_t size_bytes() const noexcept {

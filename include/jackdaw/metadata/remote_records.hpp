@@ -1,4 +1,4 @@
-// The metadata records of tiered storage. They require level 2 of jackdaw.metadata.version.
+// The metadata records of tiered storage.
 #pragma once
 
 #include <cstdint>
@@ -11,7 +11,7 @@ namespace jackdaw::metadata {
 
 struct remote_root_added {
   std::string root;
-  std::int64_t recovery_generation = 0;  // of the Raft term that added it; 0 below level 4
+  std::int64_t recovery_generation = 0;  // of the Raft term that added it
   bool operator==(const remote_root_added&) const = default;
 };
 
@@ -33,7 +33,7 @@ struct remote_log_changed {
   std::int64_t expired_bytes = 0;
   std::int32_t expired_segments = 0;
   std::vector<remote_range> ranges{};
-  std::int64_t searched_generation = 0;  // requires level 4
+  std::int64_t searched_generation = 0;
   bool operator==(const remote_log_changed&) const = default;
 };
 
@@ -51,8 +51,6 @@ struct remote_deletion_changed {
   bool is_pending = true;
   bool operator==(const remote_deletion_changed&) const = default;
 };
-
-// ---- These require level 4.
 
 // The cluster's latest claim to its root (tier/ownership.hpp). A new root starts without one.
 struct remote_claim {

@@ -12,14 +12,6 @@
 
 namespace jackdaw::metadata {
 
-inline constexpr std::int16_t tiered_storage_level = 2;  // of jackdaw.metadata.version
-bool has_tiered_storage_level(const image& cluster);
-// Also true if the controller raises the level automatically, with the root or the first tiered topic.
-bool allows_tiered_storage(const image& cluster);
-
-// Level 4 adds the ownership of roots, backups and checkpoints. It is raised automatically with a new cluster's root.
-bool has_remote_ownership(const image& cluster);
-
 // A broker registers with this feature if it has an object store.
 inline constexpr std::string_view remote_store_feature = "jackdaw.remote.store";
 bool has_remote_store(const broker_registered& broker);
@@ -63,7 +55,7 @@ struct mark_deleted {
   offset deleted_to;  // at most the committed start
 };
 
-// No later leader searches for the uploads that this quorum recovery or an earlier one lost. Requires level 4.
+// No later leader searches for the uploads that this quorum recovery or an earlier one lost.
 struct mark_searched {
   std::int64_t recovery_generation = 0;
 };

@@ -32,7 +32,6 @@ struct raft_config {
   // Partial copies (partial_copies.hpp). `reduce` returns a payload without the records that such a copy lacks.
   payload_ptr (*reduce)(const payload_ptr&) = nullptr;
   bool accepts_partial_copy = false;
-  bool allows_partial_copies = false;                         // as the leader
   std::size_t full_observers = 2;                             // of those that would accept a partial copy
   duration full_observer_timeout = std::chrono::seconds(30);  // until a missing one is replaced
 };

@@ -150,9 +150,6 @@ class raft_node {
   // newest one instead.
   void snapshot_refused(const log_position& position, time_point now);
 
-  // Call it once all nodes support partial copies.
-  void allow_partial_copies() noexcept { config_.allows_partial_copies = true; }
-
   // ---- effects
   bool has_ready() const;
   ready take();

@@ -70,10 +70,6 @@ struct login_policy;
 
 // The listeners' token rules, which the signature of a bearer token's session covers. The cookie has no copy of the
 // token, so the session must end when these rules change. Independent of the number and order of listeners.
-struct token_rules_fingerprints {
-  std::string compatible;  // omits the rules that release 0.2.0 has, and is empty if there are no others
-  std::string complete;
-};
-token_rules_fingerprints fingerprint_token_rules(const std::vector<const login_policy*>& policies);
+std::string fingerprint_token_rules(const std::vector<const login_policy*>& policies);
 
 }  // namespace jackdaw::security

@@ -35,7 +35,6 @@ result<std::vector<remote_claim>> list_claims(object_store& store, const std::st
 std::string dispute_key(std::string_view root, const remote_claim& own, const remote_claim& rival);
 // Whether the comma-separated `list` has every one of the comma-separated `keys`.
 bool contains_disputes(std::string_view list, std::string_view keys);
-result<bool> has_claims(object_store& store, const std::string& root);
 
 // A claim that `own` does not follow from, or null.
 const remote_claim* find_rival(const remote_claim& own, std::span<const remote_claim> listed) noexcept;

@@ -5,16 +5,13 @@
 #include <string>
 #include <vector>
 
-#include "jackdaw/tier/ownership.hpp"
 #include "jackdaw/tier/store_view.hpp"
 
 namespace jackdaw::tier {
 
 class restricted_store final : public store_view {
  public:
-  // `unclaimed` are further roots in which objects can be deleted, unless a cluster has a claim there (errc::fenced).
-  restricted_store(object_store& store, std::vector<std::string> roots, std::vector<std::string> unclaimed = {})
-      : store_view(store), roots_(std::move(roots)), unclaimed_(std::move(unclaimed)) {}
+  restricted_store(object_store& store, std::vector<std::string> roots) : store_view(store), roots_(std::move(roots)) {}
 
   result<void> put(const std::string& key, std::uint64_t size_bytes, const object_source& source) override {
     return is_writable(key) ? inner().put(key, size_bytes, source) : rejected(key);
@@ -25,8 +22,7 @@ class restricted_store final : public store_view {
   }
   result<void> remove(std::span<const std::string> keys) override {
     for (const auto& key : keys) {
-      if (is_writable(key)) continue;
-      if (auto permitted = add_unclaimed_root(key); !permitted) return permitted;
+      if (!is_writable(key)) return rejected(key);
     }
     return inner().remove(keys);
   }
@@ -36,25 +32,11 @@ class restricted_store final : public store_view {
   static result<void> rejected(const std::string& key) {
     return fail(errc::closed, "this cluster does not own the root of " + key);
   }
-  result<void> add_unclaimed_root(const std::string& key) {
-    const auto root = key.substr(0, key.find('/'));
-    if (std::ranges::count(unclaimed_, root) == 0) return rejected(key);
-    const auto is_claimed = has_claims(inner(), root);
-    if (!is_claimed) return is_claimed.error();
-    if (*is_claimed) {
-      return fail(errc::fenced, "another cluster has claimed the inherited root " + root +
-                                    ", so nothing is deleted there. To take it over, raise the feature level: jackdaw "
-                                    "cluster features jackdaw.metadata.version=4");
-    }
-    roots_.push_back(root);
-    return {};
-  }
   bool is_writable(std::string_view key) const {
     return std::ranges::find(roots_, key.substr(0, key.find('/'))) != roots_.end();
   }
 
   std::vector<std::string> roots_;
-  std::vector<std::string> unclaimed_;
 };
 
 }  // namespace jackdaw::tier

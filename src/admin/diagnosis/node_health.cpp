@@ -121,8 +121,7 @@ node_problem disk_slow_or_saturated(broker_id node, const disk_problem& disk, st
 node_problem remote_store_unverified(broker_id broker) {
   return {"remote_store_unverified",
           {fmt::format("Broker {} cannot verify its tiered storage and uploads nothing", broker.value()),
-           "it has not found the cluster marker: the store is unreachable, or the URL or mount differs between "
-           "brokers, or the feature level is too low",
+           "it has not found the cluster marker: the store is unreachable, or the URL or mount differs between brokers",
            "check its server log, and run on its host: jackdaw storage check-remote --config FILE"}};
 }
 
@@ -196,15 +195,6 @@ node_problem remote_checkpoint_stale(const std::string& cause) {
        cause,
        "check that partition's leader, its open transactions and its topic's jackdaw.remote.max.local.only.ms. See "
        "Prepare for a restore in docs/operations/restore.md"}};
-}
-
-node_problem remote_root_unprotected() {
-  return {"remote_root_unprotected",
-          {"Tiered storage has no protection against copies of this cluster, and makes no backups",
-           "jackdaw.metadata.version is below 4",
-           "upgrade all nodes, then raise jackdaw.metadata.version to 4. See Feature levels in "
-           "docs/operations/upgrades.md"},
-          true};
 }
 
 std::optional<node_problem> disk_nearly_full(broker_id broker, const std::string& directory, std::int64_t total_bytes,

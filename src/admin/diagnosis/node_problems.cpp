@@ -242,7 +242,6 @@ void add_activity_problems(const broker_activities& activities, std::vector<node
     if (!store.root_dispute.empty() && !std::exchange(has_dispute, true))
       add(id, remote_root_disputed(store.root_dispute, store.root_of_other_cluster.empty()));
     if (store.is_in_restart_grace && !std::exchange(has_restart_grace, true)) add(id, remote_deletions_postponed());
-    if (store.is_root_unprotected && !std::exchange(has_root_problem, true)) add(id, remote_root_unprotected());
     if (!store.undecided_root.empty() && !std::exchange(has_root_problem, true))
       add(id, remote_root_undecided(store.undecided_root));
   }

@@ -7,12 +7,8 @@
 #include "shard_context.hpp"
 
 namespace jackdaw::broker {
-namespace {
 
-constexpr std::string_view deleted_log_reason = "deleted-topic";
-constexpr const char* deleted_log_file = "/deleted-topic";
-
-}  // namespace
+using storage::deleted_log_file;
 
 std::optional<tier::deleted_log> describe_deleted_log(const shard_context& shard, const metadata::image& image,
                                                       const tier::topic_definition& topic, partition_id partition) {
@@ -35,7 +31,7 @@ std::optional<tier::deleted_log> describe_deleted_log(const shard_context& shard
 
 // Reads the image, because a starting broker has not applied its dynamic configs yet.
 bool keeps_deleted_logs(const shard_context& shard, const metadata::image& image) {
-  if (!shard.server().remote_store || !metadata::has_remote_ownership(image)) return false;
+  if (!shard.server().remote_store) return false;
   using metadata::config_resource;
   const config_layers layers{
       .dynamic_broker = &image.configs(config_resource::broker, std::to_string(shard.node_id().value())),
@@ -50,20 +46,10 @@ result<void> mark_deleted_log(log::disk& d, const std::string& path, const tier:
 
 void unmark_deleted_log(log::disk& d, const std::string& path) { static_cast<void>(d.remove(path + deleted_log_file)); }
 
-bool is_marked_deleted_log(log::disk& d, const std::string& path) { return d.exists(path + deleted_log_file); }
-
 result<tier::deleted_log> read_deleted_log(log::disk& d, const std::string& path) {
   const auto content = log::read_whole(d, path + deleted_log_file);
   if (!content) return content.error();
   return tier::decode_deleted_log(*content, path + deleted_log_file);
-}
-
-std::string deleted_log_path(log::disk& d, const std::string& log_directory, const log::topic_partition& name,
-                             timestamp_ms now) {
-  for (;; ++now.value) {
-    auto path = log_directory + '/' + log::orphan_directory_name(name, deleted_log_reason, now);
-    if (!d.exists(path)) return path;
-  }
 }
 
 result<std::vector<std::string>> list_deleted_logs(log::disk& d, const std::string& log_directory) {
@@ -72,7 +58,7 @@ result<std::vector<std::string>> list_deleted_logs(log::disk& d, const std::stri
   std::vector<std::string> paths;
   for (const auto& entry : *entries) {
     const auto orphan = entry.is_directory ? log::parse_orphan_directory_name(entry.name) : std::nullopt;
-    if (orphan && orphan->reason == deleted_log_reason) paths.push_back(log_directory + '/' + entry.name);
+    if (orphan && orphan->reason == storage::deleted_log_reason) paths.push_back(log_directory + '/' + entry.name);
   }
   return paths;
 }

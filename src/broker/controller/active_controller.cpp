@@ -9,11 +9,22 @@
 #include "context/calls.hpp"
 #include "context/waits.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/controller/metadata_upgrade.hpp"
 #include "jackdaw/controller/planned_moves.hpp"
 #include "jackdaw/metadata/compact_records.hpp"
 #include "jackdaw/protocol/messages/prepare_handover.hpp"
+#include "jackdaw/security/session.hpp"
 
 namespace jackdaw::broker {
+
+active_controller::active_controller(shard_context& control_shard, quorum& q, const cluster_state& state,
+                                     event_outbox& outbox, const stopping_nodes& stopping)
+    : shard_(control_shard),
+      quorum_(q),
+      state_(state),
+      outbox_(outbox),
+      stopping_(stopping),
+      new_session_key_(security::derive_session_key(control_shard.server().login_secret)) {}
 
 void active_controller::submit(decide_function decide, unique_function<void(result<void>)> done,
                                const events::origin& from) {
@@ -25,24 +36,33 @@ void active_controller::submit(decide_function decide, unique_function<void(resu
   // Without `newest_` no entry is in flight: the committed state has all decisions.
   JD_ASSERT(newest_ || state_.committed()->position().index >= last_proposed_, last_proposed_.value());
   if (!newest_) newest_ = std::make_unique<metadata::image_builder>(state_.committed());
+  result<void> outcome;
+  if (auto upgrade = controller::upgrade_metadata(newest_->current(), new_session_key_); !upgrade.empty()) {
+    outcome = propose(std::move(upgrade), {});
+    if (outcome) in_flight_.push_back({last_proposed_, [](const result<void>&) {}});
+  }
   auto records = decide(newest_->current(), shard_.random);
+  // Such a decision only reads, which continues while the disk takes no writes.
   if (records.empty()) {
     drop_newest_if_idle();
     if (in_flight_.empty()) return done({});
     in_flight_.push_back({in_flight_.back().index, std::move(done)});
     return;
   }
-  if (const auto& trouble = quorum_.disk_trouble()) {
+  if (outcome) outcome = propose(std::move(records), from);
+  if (!outcome) {
     drop_newest_if_idle();
-    return done(error(*trouble));
+    return done(std::move(outcome));
   }
+  in_flight_.push_back({last_proposed_, std::move(done)});
+}
+
+result<void> active_controller::propose(std::vector<metadata::record> records, const events::origin& from) {
+  if (const auto& trouble = quorum_.disk_trouble()) return error(*trouble);
   auto derived = derive_cluster_events({newest_->current(), shard_.config().settings, stopping_}, records, from);
-  records = metadata::compact_records(newest_->current(), std::move(records));
-  auto proposed = outbox_.propose(metadata::encode(records), std::move(derived));
-  if (!proposed) {
-    drop_newest_if_idle();
-    return done(proposed.error());
-  }
+  records = metadata::compact_records(std::move(records));
+  const auto proposed = outbox_.propose(metadata::encode(records), std::move(derived));
+  if (!proposed) return proposed.error();
   for (const auto& r : records) {
     const auto applied = newest_->apply(r);
     JD_ASSERT(applied, name_of(r));
@@ -50,7 +70,7 @@ void active_controller::submit(decide_function decide, unique_function<void(resu
   JD_ASSERT(proposed->index > last_proposed_, proposed->index.value(), last_proposed_.value());
   JD_ASSERT(proposed->index == quorum_.raft()->last_index(), proposed->index.value());
   last_proposed_ = proposed->index;
-  in_flight_.push_back({proposed->index, std::move(done)});
+  return {};
 }
 
 void active_controller::wait_for(raft_index index, unique_function<void(result<void>)> done) {

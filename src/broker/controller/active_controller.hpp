@@ -11,6 +11,7 @@
 
 #include <deque>
 #include <memory>
+#include <string>
 #include <vector>
 
 #include "context/shard_context.hpp"
@@ -26,9 +27,9 @@ namespace jackdaw::broker {
 class active_controller {
  public:
   active_controller(shard_context& control_shard, quorum& q, const cluster_state& state, event_outbox& outbox,
-                    const stopping_nodes& stopping)
-      : shard_(control_shard), quorum_(q), state_(state), outbox_(outbox), stopping_(stopping) {}
+                    const stopping_nodes& stopping);
 
+  // Every decision is preceded by controller::upgrade_metadata(), so an upgrade that could not be written is repeated.
   // `done` runs once, at once or later: with errc::not_leader, errc::closed, errc::io, errc::no_space or
   // errc::too_large if the decision failed.
   void submit(decide_function decide, unique_function<void(result<void>)> done, const events::origin& from = {});
@@ -40,6 +41,9 @@ class active_controller {
   void wait_for(raft_index index, unique_function<void(result<void>)> done);
   // The epoch for a new registration: above all epochs that were given out.
   broker_epoch next_broker_epoch() const noexcept { return broker_epoch{quorum_.raft()->last_index().value() + 1}; }
+
+  // For a cluster that has no session key.
+  const std::string& new_session_key() const noexcept { return new_session_key_; }
 
   // Entries up to here are committed and applied.
   void applied(raft_index up_to);
@@ -57,6 +61,7 @@ class active_controller {
  private:
   struct planned_decision;
 
+  result<void> propose(std::vector<metadata::record> records, const events::origin& from);
   void drop_newest_if_idle();
   void try_planned(const std::shared_ptr<planned_decision>& decision);
   void hand_over(const std::shared_ptr<planned_decision>& decision);
@@ -67,6 +72,7 @@ class active_controller {
   const cluster_state& state_;
   event_outbox& outbox_;
   const stopping_nodes& stopping_;
+  const std::string new_session_key_;
   // The newest state, entries in flight included; null while there are none.
   std::unique_ptr<metadata::image_builder> newest_;
   raft_index last_proposed_;

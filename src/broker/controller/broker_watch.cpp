@@ -285,8 +285,7 @@ void broker_watch::step() {
   const auto is_refused = std::make_shared<bool>(false);  // outlives this step: later answers go there, too
   decides_.submit(
       [&, this](const metadata::image& image, random_source&) {
-        auto decided =
-            controller::reconcile_partitions(image, shard_.config(), from, controller::walk_limits_for(image));
+        auto decided = controller::reconcile_partitions(image, shard_.config(), from);
         walking_ = decided.reply.next;
         return std::move(decided.records);
       },

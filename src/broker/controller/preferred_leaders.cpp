@@ -35,7 +35,7 @@ task<> preferred_leaders::elect_periodically() {
     co_await pause(shard_, delay);
     const auto from = std::exchange(next, std::nullopt).value_or(controller::partition_cursor{});
     const auto decide = [&](const metadata::image& image, random_source&) {
-      auto decided = controller::balance_leaders(image, shard_.config(), from, controller::walk_limits_for(image));
+      auto decided = controller::balance_leaders(image, shard_.config(), from);
       next = decided.reply.next;
       return std::move(decided.records);
     };
@@ -56,7 +56,7 @@ task<> preferred_leaders::return_leaderships() {
     const auto before = return_;
     const auto decide = [&](const metadata::image& image, random_source&) {
       return_ = before;
-      auto records = return_.step(image, shard_.config(), controller::walk_limits_for(image));
+      auto records = return_.step(image, shard_.config());
       continues = return_.is_in_pass();
       return records;
     };

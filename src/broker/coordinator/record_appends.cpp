@@ -7,7 +7,6 @@
 #include "context/node_pools.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/coordinator/offsets/merged_commits.hpp"
-#include "jackdaw/metadata/compact_records.hpp"
 #include "quorum/entry_limit.hpp"
 
 namespace jackdaw::broker {
@@ -60,17 +59,15 @@ void record_appends::append(metadata::record_batch records, events::event_list d
   JD_ASSERT(records && !records->empty());
   if (const auto refused = refusal()) return done(*refused);
   if (const auto& trouble = quorum_.disk_trouble()) return done(error(*trouble));
-  const auto encoding = metadata::offset_encoding_of(*state_.committed());
   const auto* commit = records->size() == 1 ? std::get_if<metadata::offsets_committed>(&records->front()) : nullptr;
   // Transactions can still complete, because an open one prevents uploads.
   if (commit != nullptr && shard_.pools().is_metadata_space_low)
     return done(fail(errc::no_space, "the remaining space of the metadata disk is reserved for tiered storage"));
-  const bool is_packed_commit = commit != nullptr && encoding == metadata::offset_encoding::packed;
-  auto bytes = is_packed_commit ? commit->group.size() + metadata::roughly_bytes(records->front()) : 0;
-  const bool is_merged = is_packed_commit && bytes <= entry_bytes;
+  auto bytes = commit != nullptr ? commit->group.size() + metadata::roughly_bytes(records->front()) : 0;
+  const bool is_merged = commit != nullptr && bytes <= entry_bytes;
   std::vector<std::byte> encoded;
   if (!is_merged) {
-    encoded = metadata::encode(*records, encoding);
+    encoded = metadata::encode(*records, metadata::offset_encoding::packed);
     bytes = encoded.size();
     // Rejected now, before later decisions can build on these records.
     const auto fits = check_entry_size(shard_, *quorum_.raft(), bytes + bytes_to_end_transactions(*records));

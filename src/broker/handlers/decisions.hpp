@@ -31,14 +31,6 @@ struct change {
   void prepare(shard_state& /*zero*/) {}
 };
 
-// A change that can raise jackdaw.metadata.version.
-template <class Request, class Reply>
-struct format_change : change<Request, Reply> {
-  std::optional<broker_id> older_voter;
-
-  void prepare(shard_state& control_shard) { older_voter = control_shard.metadata->voter_blocking_format(); }
-};
-
 // A change that creates or deletes partitions, for which its client may have a quota (KIP-599): from version
 // `strict_since` on, a change that exceeds the quota is refused; before, it is made and the client waits.
 template <class Request, class Reply, std::int16_t strict_since>

@@ -26,7 +26,6 @@ void add_fetcher_metrics(const shard_context& shard, const std::string& name, co
       sum.records += static_cast<double>(s.source_end - s.mirror_end);
     sum.time = std::max(sum.time, s.lag);
     const auto* mirror = shard.image->find_mirror(s.key.topic);
-    sum.skipped += static_cast<double>(s.unstored_skips);
     if (mirror != nullptr) sum.skipped += static_cast<double>(mirror->skips_of(s.key.partition).offsets);
     failing += s.error.empty() ? 0 : 1;
   });

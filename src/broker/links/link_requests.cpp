@@ -75,7 +75,6 @@ void complete_report(const metadata::image& image, const uuid& link_id, const li
                                         link::action::failover};
   if (std::ranges::count(reporting, command.what) == 0) return;
   add_stored_omissions(image, link_id, report);
-  report.add(link::unknown_skips(image));
   std::erase_if(report.entries,
                 [&command](const auto& entry) { return link::names_topic(entry) && !command.selects(entry.name); });
 }
@@ -186,7 +185,6 @@ void complete_reports(const request& r, const metadata::image& image, const std:
     if (name.value_or(link_name) != link_name) continue;
     auto& report = progress.syncs[link_name].report;
     add_stored_omissions(image, stored->id, report);
-    report.add(link::unknown_skips(image));
     add_fetch_failures(image, stored->id, progress.mirrors, report);
     if (!sees_all) hide_omissions(r, report);
   }

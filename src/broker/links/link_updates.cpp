@@ -9,15 +9,7 @@
 namespace jackdaw::broker {
 namespace {
 
-struct link_update : change<protocol::update_cluster_link_request, controller::updated_link> {
-  std::optional<broker_id> older_voter;
-  bool may_raise_to_level_4 = false;
-
-  void prepare(shard_state& control_shard) {
-    older_voter = control_shard.metadata->voter_blocking_format();
-    may_raise_to_level_4 = !control_shard.metadata->voter_blocking_format(metadata::link_history_level);
-  }
-};
+using link_update = change<protocol::update_cluster_link_request, controller::updated_link>;
 
 void respond_to_link_update(link_update& c) {
   const auto& outcome = c.reply.outcome;
@@ -78,8 +70,7 @@ void handle_update_cluster_link(request_ptr r) {
   run_change(
       std::move(c),
       [](link_update& it, const metadata::image& image, random_source& random) {
-        return controller::update_cluster_link({image, it.config(), random, it.older_voter, it.may_raise_to_level_4},
-                                               it.asked);
+        return controller::update_cluster_link({image, it.config(), random}, it.asked);
       },
       respond_to_link_update);
 }

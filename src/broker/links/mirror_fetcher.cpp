@@ -72,7 +72,6 @@ void mirror_fetcher::resume() {
   skips_recorded_.wake_all();
   if (state_.next_due() < owners_wake_at_) owners_due_.wake_all();
   if (state_.needs_metadata()) metadata_due_.wake_all();
-  if (metadata::has_link_history(*shard_.image)) state_.store_logged_skips();
   if (state_.has_skips()) skips_due_.wake_all();
   for (const auto broker : state_.busy_brokers()) {
     if (fetching_.insert(broker).second) tasks_.spawn(fetch_from(broker));

@@ -53,7 +53,6 @@ class mirror_fetcher {
   task<> list_throttled_ends(broker_id broker);
   task<> record_skips();
   task<> store_skips(std::vector<link::skipped_range> ranges);
-  void log_skip(const link::skipped_range& range);
   task<> check_gaps(broker_id broker, std::int16_t version, link::fetch_effects* effects);
   // These return why they failed. The reason is empty if the mirror has only moved.
   task<std::optional<std::string>> check_gap(broker_id broker, std::int16_t version, link::gap_check* gap,

@@ -107,16 +107,6 @@ task<> mirror_fetcher::list_throttled_ends(broker_id broker) {
   for (std::size_t i = 0; i < keys.size(); ++i) state_.on_listed_end(keys[i], found[i].end, shard_.now.steady);
 }
 
-void mirror_fetcher::log_skip(const link::skipped_range& range) {
-  if (range.first == range.end) return;
-  shard_.log(log_level::warning,
-             fmt::format("Mirror skipped records that the source deleted (link={} partition={}-{} first_offset={} "
-                         "last_offset={}). To record skips, raise jackdaw.metadata.version to {}.",
-                         link_.name, state_.name_of(range.key.topic), range.key.partition.value(), range.first.value(),
-                         range.end.value() - 1, metadata::link_history_level));
-  state_.on_skip(range, link::skip_outcome::logged, shard_.now.steady);
-}
-
 task<> mirror_fetcher::store_skips(std::vector<link::skipped_range> ranges) {
   const auto image = shard_.image;
   auto request = link_request(shard_, link_, link::action::update_mirrors);
@@ -150,12 +140,7 @@ task<> mirror_fetcher::record_skips() {
       co_await skips_due_.wait_until(shard_, shard_.now.steady + std::chrono::hours(1));
       continue;
     }
-    auto ranges = state_.take_skips();
-    if (metadata::has_link_history(*shard_.image)) {
-      co_await store_skips(std::move(ranges));
-    } else {
-      for (const auto& range : ranges) log_skip(range);
-    }
+    co_await store_skips(state_.take_skips());
     resume();
     co_await pause(shard_, skip_commit_interval);
   }

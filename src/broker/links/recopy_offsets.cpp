@@ -262,7 +262,6 @@ task<> rewind_share_groups(const link_session* session, protocol::mirror_offsets
 task<> rewind_before_failover(shard_context& shard, link_identity link, const link::mirror_progress* progress,
                               bool validate_only, link_result* failover) {
   using protocol::error_code;
-  if (!metadata::has_link_history(*shard.image)) co_return;  // a recopy requires this feature level
   auto request = failover_limits(*shard.image, *progress, *failover);
   if (request.rewinds.empty()) co_return;
   request.name = link.name;

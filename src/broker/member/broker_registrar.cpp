@@ -5,7 +5,6 @@
 #include "jackdaw/controller/silent_brokers.hpp"
 #include "jackdaw/controller/walks.hpp"
 #include "jackdaw/raft/partial_copies.hpp"
-#include "jackdaw/security/session.hpp"
 #include "peer_liveness.hpp"
 
 namespace jackdaw::broker {
@@ -49,28 +48,14 @@ void broker_registrar::submit(decide_function decide, unique_function<void(resul
   roles_->submit(std::move(decide), std::move(done));
 }
 
-// Creates the session key, or repeats it for nodes that have just been upgraded: 0.1.0 drops it from its snapshots.
-// `records` start with cluster_created if the cluster is new.
-void broker_registrar::write_session_key(const metadata::image& image, std::vector<metadata::record>& records) {
-  roles_->has_written_session_key = true;
-  const auto& process_secret = shard_.server().login_secret;
-  if (process_secret.empty()) return;
-  auto key = image.session_key().empty() ? security::derive_session_key(process_secret) : image.session_key();
-  if (!image.cluster_id().empty()) {
-    records.emplace_back(metadata::cluster_created{image.cluster_id(), image.automatic_format_level(), std::move(key),
-                                                   image.import_index()});
-  } else if (!records.empty()) {
-    std::get<metadata::cluster_created>(records.front()).session_key = std::move(key);
-  }
-}
-
 void broker_registrar::on(const registration_request& request, answer_function done) {
   if (!has_supported_release(request.registration)) return done(unsupported_release_response());
   liveness_.mark_alive(request.registration.id);
   auto decided = std::make_shared<controller::registered>();
   submit(
-      [this, request, decided, epoch = roles_->controller.next_broker_epoch(), &config = shard_.config(),
-       &users = first_users_, &watch = roles_->watch](const metadata::image& image, random_source& random) {
+      [request, decided, epoch = roles_->controller.next_broker_epoch(), &config = shard_.config(),
+       &users = first_users_, &session_key = roles_->controller.new_session_key(),
+       &watch = roles_->watch](const metadata::image& image, random_source& random) {
         std::vector<metadata::record> records;
         if (!image.cluster_id().empty() && image.cluster_id() != request.cluster_id) {
           decided->outcome = controller::refuse(
@@ -88,7 +73,7 @@ void broker_registrar::on(const registration_request& request, answer_function d
         }
         if (request.is_complement) return records;  // another process has taken over its id
         if (image.cluster_id().empty()) {
-          records = controller::records_of_new_cluster(request.cluster_id, config);
+          records = controller::records_of_new_cluster(request.cluster_id, config, session_key);
           const auto initial = records_of_initial_credential(config, random).value();  // validated at startup
           records.insert(records.end(), initial.begin(), initial.end());
           records.insert(records.end(), users.begin(), users.end());
@@ -96,7 +81,6 @@ void broker_registrar::on(const registration_request& request, answer_function d
         auto made = controller::register_broker(image, request.registration, epoch, watch.has_double(image, request));
         *decided = std::move(made.reply);
         for (auto& r : made.records) records.push_back(std::move(r));
-        if (!records.empty()) write_session_key(image, records);
         return records;
       },
       [this, id = request.registration.id, decided, done = std::move(done)](const result<void>& outcome) mutable {
@@ -116,14 +100,6 @@ void broker_registrar::on(const heartbeat_request& request, answer_function done
     return done(unsupported_release_response());
   liveness_.mark_alive(request.id);
   if (request.wants_shutdown) return shut_down(request, std::move(done));
-  if (!roles_->has_written_session_key) {
-    const auto decide = [this](const metadata::image& image, random_source&) {
-      std::vector<metadata::record> records;
-      write_session_key(image, records);
-      return records;
-    };
-    submit(decide, [](const result<void>&) {});
-  }
   auto verdict = std::make_shared<controller::verdict>();
   submit(
       [request, verdict, is_caught_up = roles_->watch.is_caught_up(request.id, request.seen),

@@ -35,7 +35,6 @@ class broker_registrar {
   void on(const heartbeat_request& request, answer_function done);
   void shut_down(const heartbeat_request& request, answer_function done);
   void respond_when_moved(broker_id id, const broker_answer& begun, answer_function done);
-  void write_session_key(const metadata::image& image, std::vector<metadata::record>& records);
 
   shard_context& shard_;
   const quorum& quorum_;

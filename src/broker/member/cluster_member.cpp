@@ -7,8 +7,6 @@
 #include "first_users.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/large_allocations.hpp"
-#include "jackdaw/controller/features.hpp"
-#include "jackdaw/metadata/compact_records.hpp"
 #include "quorum_recovery.hpp"
 
 namespace jackdaw::broker {
@@ -67,7 +65,6 @@ void cluster_member::start(unique_function<void(result<void>)> ready) {
   state_.restore(std::move(restored->image), std::move(restored->parts));
   report_broken_records();
   drop_omitted_state();
-  enable_compact_offsets();
   recorder_.start({quorum_.raft()->last_index(), quorum_.raft()->term()});
   // Without a quorum no entry may follow the snapshot, but its users and ACLs are needed to recover one.
   if (const auto index = committed()->position().index; index > raft_index{0} && index == raft()->commit_index())
@@ -135,7 +132,9 @@ void cluster_member::take_up_roles() {
                                               liveness_.stopping(), markers_);
   roles_->coordinator->report_sessions(quorum_, roles_->outbox, sessions_.inherit(shard_.now.steady));
   quorum_recovery(*this).skip_lost_ids();
-  enable_compact_offsets();
+  // Any decision upgrades the metadata first, but an idle cluster would make none.
+  roles_->submit([](const metadata::image&, random_source&) { return std::vector<metadata::record>(); },
+                 [](const result<void>&) {});
   // The last coordinator may have ended before it removed the offsets of deleted topics.
   roles_->coordinator->cluster_changed(state_.committed(), topics_effect::deleted);
   for (const broker_id id : liveness_.silence().just_silent()) roles_->watch.leave_out(id);
@@ -230,7 +229,6 @@ result<void> cluster_member::on_committed(const std::vector<raft::entry>& entrie
     if (coordinator() != nullptr && coordinator()->sessions().committed(last.index))
       sessions_.leader_seen(last.term, shard_.now.steady);
   }
-  enable_compact_offsets();
   snapshots_.applied(entries);
   // An entry of the leader's own term comes after all entries that were committed before.
   const auto& raft = *quorum_.raft();
@@ -251,7 +249,6 @@ void cluster_member::on_installed(loaded_snapshot snapshot) {
   note_restarts(liveness_, *before, *state_.committed());
   report_broken_records();
   drop_omitted_state();
-  enable_compact_offsets();
 }
 
 // Offsets and transactions are no longer updated in a partial copy, and must not be mistaken for current ones.
@@ -266,32 +263,6 @@ void cluster_member::drop_omitted_state() {
         note_large_allocation();
       },
       [] {});
-}
-
-// A new cluster raises the level with its first group, transaction, link or remote root, so that older nodes can join
-// until then. An imported cluster keeps Kafka's features until it gets a link or a remote root.
-void cluster_member::enable_compact_offsets() {
-  if (metadata::has_compact_offsets(*committed())) quorum_.allow_partial_copies();
-  if (!roles_ || metadata::has_compact_offsets(*committed())) return;
-  const auto& table = state_.groups();
-  const bool has_coordinator_state = !table.groups().empty() || !table.transactions().all().empty();
-  const bool is_needed = (has_coordinator_state && !committed()->is_imported()) ||
-                         !committed()->remote_roots().empty() || !committed()->links().empty();
-  if (!is_needed || shard_.now.steady < roles_->next_format_check) return;
-  roles_->next_format_check = shard_.now.steady + std::chrono::seconds(1);
-  // A voter that responds late blocks this attempt, and an idle cluster commits nothing that would cause another.
-  if (committed()->automatic_format_level() >= metadata::compact_offsets_level)
-    format_timer_.set(roles_->next_format_check, [this] { enable_compact_offsets(); });
-  if (!controller::may_enable_compact_offsets(*committed()) || voter_blocking_format(metadata::compact_offsets_level))
-    return;
-  const auto decide = [](const metadata::image& image, random_source&) {
-    std::vector<metadata::record> records;
-    if (controller::may_enable_compact_offsets(image))
-      records.emplace_back(
-          metadata::feature_level_set{std::string(metadata::format_feature), metadata::compact_offsets_level});
-    return records;
-  };
-  submit(decide, [](const result<void>&) {});
 }
 
 void cluster_member::report_broken_records() {

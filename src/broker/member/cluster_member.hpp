@@ -117,9 +117,6 @@ class cluster_member final : quorum::listener {
   // As in quorum.
   std::optional<peer_address> address_of(broker_id id) const { return quorum_.address_of(id); }
   quorum& peers() noexcept { return quorum_; }
-  // A controller that might stop if jackdaw.metadata.version were raised to that level, or to any below 4. Dedicated
-  // controllers register no features.
-  std::optional<broker_id> voter_blocking_format(std::int16_t level = 1);
   // The voters, and where they listen for messages of the quorum; an empty host: unknown.
   std::vector<raft::voter> controllers() const { return voter_registration_.everybody(); }
   // For DescribeQuorum; null before start.
@@ -145,7 +142,6 @@ class cluster_member final : quorum::listener {
   void on_leadership(const raft::leadership& now) override;
   result<void> on_committed(const std::vector<raft::entry>& entries) override;
   void drop_omitted_state();
-  void enable_compact_offsets();
   void report_broken_records();
   void report_invalid_records();
   void on_installed(loaded_snapshot snapshot) override;
@@ -182,7 +178,6 @@ class cluster_member final : quorum::listener {
   std::optional<first_of<bool>> on_lead_lost_;  // ends hand_over()
   raft_index published_;
   std::multimap<raft_index, unique_function<void()>> wait_for_publication_;
-  timer format_timer_{shard_.timers, shard_.quorum_scope};
   task_scope tasks_{shard_.quorum_scope};
 };
 

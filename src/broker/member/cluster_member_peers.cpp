@@ -4,7 +4,6 @@
 #include <chrono>
 
 #include "cluster_member.hpp"
-#include "jackdaw/metadata/compact_records.hpp"
 
 namespace jackdaw::broker {
 
@@ -16,20 +15,6 @@ void cluster_member::on_peer_message(const peer_address& from, const peer_origin
 void cluster_member::stood_still(duration pause) {
   const auto ms = std::chrono::duration_cast<std::chrono::milliseconds>(pause).count();
   pause_.begin(fmt::format("Process paused for {} ms", ms));
-}
-
-std::optional<broker_id> cluster_member::voter_blocking_format(std::int16_t level) {
-  if (raft() != nullptr && level >= metadata::compact_offsets_level && !metadata::has_compact_offsets(*committed())) {
-    for (const auto& [id, p] : raft()->followers()) {
-      const bool is_controller = raft()->voters().contains(id) || committed()->find_broker(id) == nullptr;
-      if (is_controller && p.copy == raft::copy_state::unknown) return id;
-    }
-  }
-  if (raft() == nullptr || metadata::has_compact_partitions(*state_.committed())) return std::nullopt;
-  for (const auto& v : raft()->voters().voters) {
-    if (v.id != shard_.node_id() && !quorum_.routes().is_upgraded(v.id)) return v.id;
-  }
-  return std::nullopt;
 }
 
 void cluster_member::confirm_lead(unique_function<void(result<void>)> done) {

@@ -50,8 +50,6 @@ struct controller_roles {
   }
 
   raft_term term;
-  bool has_written_session_key = false;
-  time_point next_format_check{};
   event_outbox outbox;
   leadership_checks checks;
   request_fence fence;

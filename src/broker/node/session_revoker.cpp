@@ -7,7 +7,6 @@
 #include "context/waits.hpp"
 #include "entry/forwarding.hpp"
 #include "entry/shard_state.hpp"
-#include "jackdaw/controller/tokens.hpp"
 #include "jackdaw/metadata/session_revocations.hpp"
 #include "jackdaw/protocol/messages/revoke_sessions.hpp"
 
@@ -31,7 +30,6 @@ constexpr duration stale_revocations_grace = std::chrono::seconds(10);
 // Returns whether the metadata log has the revocations.
 task<bool> send_revocations(shard_state& shard, std::string principal, metadata::session_revocations added) {
   if (metadata::has_revocations(shard.image->revocations(), principal, added)) co_return true;
-  if (!controller::may_store_revocations(*shard.image)) co_return false;
   protocol::revoke_sessions_request message;
   message.principal = as_bytes(principal);
   message.issued_before_ms = added.issued_before.value;
@@ -97,11 +95,6 @@ void session_revoker::revoke(std::string principal, metadata::revoked_session se
                              unique_function<void(bool)> done) {
   auto& state = shard_.state();
   metadata::session_revocations added{{std::move(session)}, {}, expires};
-  if (pending_->all.empty() && !controller::may_store_revocations(*state.image)) {
-    state.log(log_level::warning,
-              "Console sign-out applies only to this broker: jackdaw.metadata.version is below level 4. When you no "
-              "longer need a rollback, run: jackdaw cluster features jackdaw.metadata.version=4");
-  }
   const auto edit = metadata::edit_id::fresh();
   for (const auto& one : metadata::add_revocations(pending_->all, principal, added))
     metadata::apply_revocation(pending_->all, edit, one);

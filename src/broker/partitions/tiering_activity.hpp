@@ -42,7 +42,7 @@ struct tiering_activity {
   // When the newest snapshot in the bucket was last known to be current; before the first one, when this node became
   // responsible for snapshots. Empty on all other nodes and shards.
   std::optional<time_point> snapshot_current_at;
-  // The same for the newest complete checkpoint. Also empty below level 4.
+  // The same for the newest complete checkpoint.
   std::optional<time_point> checkpoint_complete_at;
   std::string stale_checkpoint_cause;  // empty unless that checkpoint is too old
   // The objects that wait for the undo period. 0 on all other nodes and shards.

@@ -8,7 +8,7 @@
 #include "commit_mark.hpp"
 #include "jackdaw/coordinator/views/state_records.hpp"
 #include "jackdaw/log/log_directory.hpp"
-#include "jackdaw/metadata/compact_records.hpp"
+#include "jackdaw/metadata/format_version.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
 #include "jackdaw/migration/log_scan.hpp"
 #include "jackdaw/raft/wire.hpp"
@@ -93,7 +93,7 @@ class offline_replay {
         settled_.erase(change->id);
       } else if (before != nullptr && (!before->shutting_down || before->unreachable)) {
         // The last broker's own export succeeds without this record, so it proves nothing about that broker.
-        const bool is_eligible = (change->has_full_copy || !metadata::has_compact_offsets(image)) &&
+        const bool is_eligible = (change->has_full_copy || metadata::is_below_level_4(image)) &&
                                  !migration::is_last_active_broker(image, change->id);
         (is_eligible ? settled_ : ineligible_).insert(change->id);
         (is_eligible ? ineligible_ : settled_).erase(change->id);

@@ -50,11 +50,6 @@ bool peer_routes::connects_to(const peer_address& to) const {
   return found != peers_.end() && found->second.needs_outbound;
 }
 
-bool peer_routes::is_upgraded(broker_id id) const {
-  const auto found = peers_.find(id);
-  return found != peers_.end() && !found->second.needs_outbound;
-}
-
 void peer_routes::send(const peer_address& to, std::vector<std::byte> frame) {
   const auto route = route_to(to.id);
   if (connects_to(to) && (!route || shard_.env.connect_peer(to, peer_lane::quorum)))

@@ -97,7 +97,6 @@ class quorum {
   // As in raft_node; only while the log is open.
   time_point mark_time() noexcept { return raft_->mark_time(shard_.now.steady); }
   void request_echoes() noexcept { raft_->request_echoes(); }
-  void allow_partial_copies() noexcept { raft_->allow_partial_copies(); }
 
   // Performs what raft wants: writes, syncs on a worker, sends, hands out what is committed.
   void pump();

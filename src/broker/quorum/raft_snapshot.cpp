@@ -9,7 +9,6 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/endian.hpp"
-#include "jackdaw/metadata/compact_records.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
 #include "jackdaw/protocol/record_builder.hpp"
 #include "jackdaw/protocol/record_reader.hpp"
@@ -165,12 +164,11 @@ result<std::uint64_t> write_snapshot(log::disk& d, const std::string& directory,
   auto file = d.open(temporary, log::open_mode::truncate);
   if (!file) return file.error();
   snapshot_writer out(**file);
-  const auto offsets = metadata::offset_encoding_of(image);
   out.add(voters_key, raft::encode_snapshot_header(info));
   std::vector<metadata::record> piece;
   std::size_t piece_bytes = 0;
   const auto flush = [&] {
-    if (!piece.empty() && out.outcome) out.add(state_key, metadata::encode(piece, offsets));
+    if (!piece.empty() && out.outcome) out.add(state_key, metadata::encode(piece, metadata::offset_encoding::packed));
     piece.clear();
     piece_bytes = 0;
   };

@@ -7,6 +7,7 @@
 
 #include "backup_steps.hpp"
 #include "jackdaw/controller/topic_names.hpp"
+#include "jackdaw/metadata/format_version.hpp"
 #include "partitions/partition_store.hpp"
 #include "partitions/topic_settings.hpp"
 #include "remote_commits.hpp"
@@ -87,8 +88,9 @@ bool selects_backup(std::string_view topic, const config_layers& layers) {
   return !setting<bool>(config_scope::topic, "jackdaw.schema.registry.view", layers);
 }
 
+// A lower level lacks the configs with which the upgrade keeps compacted topics out of the store.
 bool is_backed_up(const metadata::image& image, const broker_config& config, const metadata::topic& topic) {
-  return metadata::has_remote_ownership(image) && !image.is_tiered(topic.id()) &&
+  return !metadata::is_below_level_4(image) && !image.is_tiered(topic.id()) &&
          selects_backup(topic.name(), layers_for_topic(image, config, topic.name()));
 }
 
@@ -96,12 +98,13 @@ bool is_backed_up(const metadata::image& image, const broker_config& config, con
 
 void backup_leaders::apply(const metadata::delta& change) {
   const auto& image = *shard_.image;
-  if (is_stopped_ || image.remote_roots().empty() || !metadata::has_remote_ownership(image)) return;
+  if (is_stopped_ || image.remote_roots().empty()) return;
   if (change.remote_roots) {
     for (const auto& entry : std::exchange(led_, {})) end_backup(*entry.second);
   }
   const auto is_of_broker = [](const auto& c) { return c.type == metadata::config_resource::broker; };
-  if (!std::exchange(has_started_, true) || change.remote_roots || std::ranges::any_of(change.configs, is_of_broker)) {
+  if (!std::exchange(has_started_, true) || change.remote_roots || change.features ||
+      std::ranges::any_of(change.configs, is_of_broker)) {
     for (const auto& entry : image.names()) update_topic(image.find_topic(entry.value));
   }
   for (const auto& topic : change.deleted_topics) {

@@ -41,8 +41,8 @@ struct backup_topic_cursor {
 
 void backup_sweeper::apply(const metadata::delta& change) {
   const auto& image = *shard_.image;
-  const bool is_responsible = !is_stopped_ && !image.remote_roots().empty() && metadata::has_remote_ownership(image) &&
-                              metadata::maintenance_broker(image) == shard_.node_id();
+  const bool is_responsible =
+      !is_stopped_ && !image.remote_roots().empty() && metadata::maintenance_broker(image) == shard_.node_id();
   if (std::exchange(is_responsible_, is_responsible) == is_responsible && !change.remote_roots) return;
   tasks_.cancel();
   generations_ = {};

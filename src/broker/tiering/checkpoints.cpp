@@ -145,8 +145,6 @@ bool has_completed_a_commit(const coordinator::transaction_table& before, const 
 task<result<captured_checkpoint>> tiering_feature::take_checkpoint(checkpoint_order order) {
   auto& s = shard_;
   auto& state = s.metadata->state();
-  if (!metadata::has_remote_ownership(*state.committed()))
-    co_return fail(errc::unsupported, "checkpoints are disabled");
   if (s.markers->is_paused()) co_return fail(errc::busy, "another checkpoint is in progress");
   const auto term = s.metadata->raft()->term();
   const tier::checkpoint_id id{(term.value() << 32) + order.number};

@@ -280,7 +280,7 @@ task<> leader_reconciler::recover_uploads(partition_key key, leader_epoch epoch)
   // A later search would add what another cluster has uploaded meanwhile. remote_leaders repeats a failed commit.
   update.change = mark;
   const bool is_complete = !outcome || !found.next_commit(metadata::log_or_empty(remote_log_of(*p)));
-  if (is_complete && metadata::has_remote_ownership(*shard_.image) && commits_ != nullptr) {
+  if (is_complete && commits_ != nullptr) {
     co_await commits_->commit(update);
     p = find_elected(key);
     if (p == nullptr || p->epoch() != epoch) co_return;

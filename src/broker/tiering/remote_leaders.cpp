@@ -58,14 +58,14 @@ bool has_uploaded_tail(const led_log& led, const partition& p) {
   return tail != nullptr && (end > tail->end || (end == tail->end && p.log().log_end_offset() == end));
 }
 
-// A leader serves without the mark below level 4, or while it has found uploads that it cannot commit yet. Such uploads
-// are closed segments or a gap here, and a leader without these records must still search for them.
+// A leader serves without the mark while it has found uploads that it cannot commit yet. Such uploads are closed
+// segments or a gap here, and a leader without these records must still search for them.
 bool needs_search_mark(const led_log& led, const tier::local_view& local) {
   const auto& image = *led.shard.image;
   const auto generation = recovery_generation(image.position().term);
   return led.remote().searched_generation < generation && recovery_generation(led.epoch) >= generation &&
          (local.segments.empty() || local.segments.front().is_active) &&
-         std::max(led.remote().end, local.log_start) >= local.local_start && metadata::has_remote_ownership(image);
+         std::max(led.remote().end, local.log_start) >= local.local_start;
 }
 
 void track_pending_age(led_log& led, std::span<const log::local_segment> eligible, offset position) {
@@ -238,7 +238,7 @@ task<result<void>> remote_leaders::commit_start(partition_key key, offset start)
 
 // Only a replica that has the missing records can serve and upload them.
 void remote_leaders::check_transfer(const led_log_ptr& led, offset gap_start) {
-  if (led->missing_until <= gap_start || !metadata::has_remote_ownership(*shard_.image)) return;
+  if (led->missing_until <= gap_start) return;
   if (shard_.now.steady < led->next_transfer || !is_due(*led, led->transfer)) return;
   led->next_transfer = shard_.now.steady + remote_task_interval(shard_) / 2;
   start(led, led->transfer, "Leadership transfer", transfer_leadership(led.get(), gap_start));

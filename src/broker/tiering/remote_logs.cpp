@@ -7,13 +7,13 @@
 namespace jackdaw::broker {
 
 void handle_alter_remote_logs(request_ptr r) {
-  using remote_logs_change = format_change<protocol::alter_remote_logs_request, controller::altered_remote_logs>;
+  using remote_logs_change = change<protocol::alter_remote_logs_request, controller::altered_remote_logs>;
   auto c = decode_change<remote_logs_change>(std::move(r));
   if (!c) return;
   run_change(
       std::move(c),
       [](remote_logs_change& it, const metadata::image& image, random_source&) {
-        auto decided = controller::alter_remote_logs(image, it.asked, it.older_voter);
+        auto decided = controller::alter_remote_logs(image, it.asked);
         if (!decided.reply.outcome.ok()) return decided;
         for (auto& election : controller::transfer_leaders(image, it.asked, it.config()))
           decided.records.push_back(std::move(election));

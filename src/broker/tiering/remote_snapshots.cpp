@@ -88,7 +88,7 @@ tier::deletion_schedule snapshot_schedule(shard_state& s) {
   auto schedule = deletion_schedule_of(s);
   // The upload's own verification can still find a restart or a dispute.
   const bool is_verified = tiering_pools_of(s).remote_root.lock()->verified_until > s.now.steady;
-  schedule.is_suspended = metadata::has_remote_ownership(*s.image) && (schedule.is_suspended || !is_verified);
+  schedule.is_suspended = schedule.is_suspended || !is_verified;
   return schedule;
 }
 
@@ -212,7 +212,6 @@ time_point newest_complete_time(const shard_state& s, const snapshot_duty& duty)
 
 void report_checkpoint_age(shard_state& s, snapshot_duty& duty, duration interval) {
   const auto& image = *s.metadata->committed();
-  if (!metadata::has_remote_ownership(image)) return;
   auto& activity = s.partitions.tiering_counters();
   const auto at = newest_complete_time(s, duty);
   const auto age = s.now.steady - at;
@@ -235,8 +234,7 @@ task<> upload_if_due(shard_state& s, snapshot_duty* duty, duration interval) {
   const bool is_due = !last.image || (last.image->position() != next.image->position() &&
                                       (next.at - last.at >= interval || last.lacks_definitions_of(next)));
   std::optional<result<void>> uploaded;
-  if (metadata::has_remote_ownership(*next.image) && next.at >= duty->next_checkpoint && can_upload_snapshot(s))
-    uploaded = co_await upload_checkpoint(s, duty);
+  if (next.at >= duty->next_checkpoint && can_upload_snapshot(s)) uploaded = co_await upload_checkpoint(s, duty);
   if (!uploaded && is_due && can_upload_snapshot(s)) uploaded = co_await upload_plain_snapshot(s, duty);
   if (!uploaded) co_return;
   if (uploaded->has_value()) {

@@ -4,7 +4,6 @@
 
 #include <array>
 
-#include "jackdaw/base/quorum_recovery.hpp"
 #include "jackdaw/tier/objects.hpp"
 
 namespace jackdaw::broker {
@@ -38,15 +37,6 @@ task<> warn_of_predecessors(shard_context& shard, std::string own_root) {
   }
 }
 
-error root_rejection(const metadata::image& image) {
-  if (image.remote_roots().empty() || recovery_generation(image.position().term) == 0 ||
-      metadata::has_remote_ownership(image))
-    return uncommitted_error();
-  return fail(errc::fenced,
-              "after a quorum recovery, a new root requires a higher feature level. Run: jackdaw cluster features "
-              "jackdaw.metadata.version=4");
-}
-
 }  // namespace
 
 task<> create_root(shard_context& shard, remote_commits* commits) {
@@ -61,7 +51,7 @@ task<> create_root(shard_context& shard, remote_commits* commits) {
         co_await on_worker(shard, work_class::remote_control, [&] { return tier::store_marker(*store, root); });
     if (outcome) {
       co_await commits->propose_root(current, root);
-      if (shard.image->remote_roots() == earlier) outcome = root_rejection(*shard.image);
+      if (shard.image->remote_roots() == earlier) outcome = uncommitted_error();
     }
     retries.record(shard, "Remote store initialization", "url=" + store->url(), outcome);
     if (!outcome) co_await pause_until(shard, retries.retry_at());

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "jackdaw/metadata/format_version.hpp"
 #include "jackdaw/tier/restart_grace.hpp"
 #include "root_creation.hpp"
 #include "tiering_pools.hpp"
@@ -60,10 +61,7 @@ void root_owner::stop() {
   tasks_.cancel();
 }
 
-bool root_owner::needs_root() const {
-  if (view_.root.empty()) return metadata::allows_tiered_storage(*shard_.image);
-  return view_.root == shard_.dynamic.remote.read_only_root;
-}
+bool root_owner::needs_root() const { return view_.root.empty() || view_.root == shard_.dynamic.remote.read_only_root; }
 
 bool root_owner::may_be_original() const {
   return view_.is_trusted() || (guard_.origin() != disk_origin::copied && has_claimed_address(shard_));
@@ -72,7 +70,7 @@ bool root_owner::may_be_original() const {
 time_point root_owner::renewal_due() const {
   const auto interval = claim_interval(shard_);
   if (needs_root()) return changed_at_ + rank_among_candidates(shard_) * interval;
-  if (view_.root.empty() || !metadata::has_remote_ownership(*shard_.image)) return time_point::max();
+  if (metadata::is_below_level_4(*shard_.image)) return time_point::max();
   if (!view_.is_trusted()) {
     const auto intervals = tier::claim_expiry_intervals + static_cast<int>(guard_.origin());
     const auto expiry = intervals * duration_of_ms(view_.claim.interval_ms);
@@ -90,7 +88,8 @@ task<> root_owner::run() {
   co_await guard_.load();
   for (auto next_check = time_point::min();;) {
     co_await next_turn(shard_);
-    if (!view_.root.empty() && view_.is_trusted() && !rival_since_ && metadata::has_remote_ownership(*shard_.image))
+    // Below level 4 the image has no claim, so it cannot show that this disk is the original.
+    if (!view_.root.empty() && view_.is_trusted() && !rival_since_ && !metadata::is_below_level_4(*shard_.image))
       co_await guard_.confirm(view_);
     const auto interval = claim_interval(shard_);
     const bool is_due = shard_.now.steady >= renewal_due();

@@ -59,9 +59,7 @@ task<result<void>> run_verified_job(shard_context& shard, work_class workers, st
   // A job that waited while the cluster moved to another root still has the keys of the old one.
   const auto& roots = shard.image->remote_roots();
   const auto first = roots.begin() + static_cast<std::ptrdiff_t>(first_writable_root(shard));
-  // Below level 4, nothing has taken the inherited roots over.
-  const auto owned = metadata::has_remote_ownership(*shard.image) ? first : roots.end() - 1;
-  tier::restricted_store store(*shard.server().remote_store, {owned, roots.end()}, {first, owned});
+  tier::restricted_store store(*shard.server().remote_store, {first, roots.end()});
   // Unlike the code after on_worker(), the completion also runs in a cancelled task.
   co_return co_await wait_for<result<void>>([&](resumer<result<void>> done) {
     auto& outcome = done.value();
@@ -255,8 +253,7 @@ bool wants_inherited_roots(const shard_context& shard) {
 std::size_t first_writable_root(const shard_context& shard) {
   const auto& roots = shard.image->remote_roots();
   if (roots.empty()) return 0;
-  const bool is_taken_over = !metadata::has_remote_ownership(*shard.image) || shard.image->claim().owns_inherited;
-  return wants_inherited_roots(shard) && is_taken_over ? 0 : roots.size() - 1;
+  return wants_inherited_roots(shard) && shard.image->claim().owns_inherited ? 0 : roots.size() - 1;
 }
 
 std::vector<metadata::root_index> writable_roots(const shard_context& shard) {

@@ -41,7 +41,7 @@ inline constexpr std::size_t backup_listing_headroom = 1;
 // Lists the claims to the root, and lets jobs rely on the result for a while if it permits writes.
 task<result<std::vector<tier::remote_claim>>> read_claims(shard_context& shard);
 // Both the store's clock, at the last read_claims(), and this broker's have reached its time. A broker clock that is
-// ahead therefore ends no wait. The time is unknown below feature level 4.
+// ahead therefore ends no wait.
 tier::deletion_schedule deletion_schedule_of(shard_context& shard);
 // For messages.
 std::int64_t grace_period_ms(shard_context& shard);

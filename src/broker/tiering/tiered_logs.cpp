@@ -71,8 +71,7 @@ bool has_implicit_objective(const shard_context& shard, const partition& p) {
   const auto& config = p.log().config();
   const offset transactions_end = log::transactions_end(p.log());
   if (transactions_end <= p.log().log_start_offset() || p.as_leading() == nullptr || !config.remote_storage_enable ||
-      config.remote_log_copy_disable || config.remote_max_local_only_ms >= 0 ||
-      !metadata::has_remote_ownership(*shard.image))
+      config.remote_log_copy_disable || config.remote_max_local_only_ms >= 0)
     return false;
   const auto* remote = shard.image->find_remote_log(p.topic_id(), p.name().partition);
   return remote == nullptr || transactions_end > remote->end;

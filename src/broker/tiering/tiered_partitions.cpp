@@ -126,8 +126,7 @@ void tiered_partitions::limit(const partition& p, deletion_limits& limits) const
 // Kafka Streams continually deletes the repartition records that it has processed.
 bool tiered_partitions::keeps_unuploaded_records(const partition& p) const {
   return store_ != nullptr && shard_.dynamic.remote.undo_ms > 0 && p.as_leading() != nullptr &&
-         metadata::has_remote_ownership(*shard_.image) && !is_repartition_topic(p.name().topic) &&
-         !tiering_pools_of(shard_).is_low_on_space(p.directory());
+         !is_repartition_topic(p.name().topic) && !tiering_pools_of(shard_).is_low_on_space(p.directory());
 }
 
 // An undo period can only bring back the records that were uploaded before their deletion.

@@ -50,7 +50,6 @@ void tiering_feature::describe_node(activity_report& out) {
   if (shard_.image->remote_roots().empty()) return;
   if (remote_pools.remote_owner == owner_state::other)
     out.store.root_of_other_cluster = shard_.image->remote_roots().back();
-  out.store.is_root_unprotected = !metadata::has_remote_ownership(*shard_.image);
   out.store.undecided_root = undecided_root(shard_);
   out.store.root_dispute = open_dispute(shard_);
   out.store.is_in_restart_grace =

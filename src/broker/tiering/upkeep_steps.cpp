@@ -35,7 +35,7 @@ task<result<void>> queue_expired_objects(led_log* led, offset start, std::int64_
                                     .recoveries = recovery_generation(led->epoch),
                                     .end = start,
                                     .size_bytes = size_bytes};
-  const bool needs_mark = led->marked_start < start && metadata::has_remote_ownership(*led->shard.image);
+  const bool needs_mark = led->marked_start < start;
   const auto key = tier::start_mark_key(where, {start, entry.recoveries});
   const store_job put = [&](tier::object_store& store) {
     const auto marked = needs_mark ? tier::put_bytes(store, key, as_bytes(key)) : result<void>();
@@ -52,9 +52,7 @@ task<result<void>> delete_expired_now(led_log* led, offset start) {
   const auto roots = writable_roots(led->shard);
   const tier::start_mark start_mark{start, recovery_generation(led->epoch)};
   for (const auto root : roots) {
-    // Every snapshot at level 4 has the log start offsets that were committed below that level.
-    const bool needs_mark =
-        root == where.own_root() && led->marked_start < start && metadata::has_remote_ownership(*led->shard.image);
+    const bool needs_mark = root == where.own_root() && led->marked_start < start;
     const auto job = needs_mark ? tier::cleanup_job::of_expired_with_mark(where, start_mark)
                                 : tier::cleanup_job::of_expired(where, root, start);
     const auto deleted = co_await run_partition_cleanup(led, job);
@@ -256,7 +254,7 @@ task<result<void>> sweep_orphans(led_log* led, offset local_start, offset high_w
   led->sweep_from = led->remote().end;
   led->sweep_at = time_point::max();
   // A sweep would delete the expired segments too, possibly before their start mark is stored.
-  if (metadata::has_remote_ownership(*led->shard.image) && tier::has_expired_objects(led->remote())) {
+  if (tier::has_expired_objects(led->remote())) {
     led->request_sweep(from);
     co_return result<void>();
   }

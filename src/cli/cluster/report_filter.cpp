@@ -28,7 +28,7 @@ constexpr std::string_view reported_findings =
     "controller_unreachable corrupt_records directory_failed disk_nearly_full disk_saturated disk_slow disks_uneven "
     "link_incomplete link_paused link_source_only_records link_source_unchecked "
     "link_sync_failing mirror_failing mirror_lagging mirror_stopped no_active_controller "
-    "voter_behind remote_checkpoint_stale remote_deletions_postponed remote_root_unprotected "
+    "voter_behind remote_checkpoint_stale remote_deletions_postponed "
     "remote_store_unverified self_healing_paused self_healing_stalled";
 
 bool is_in_allow_list(std::string_view list, std::string_view word) {

@@ -83,7 +83,7 @@ findings check_dynamic_settings(const broker_config& config, const metadata::ima
   }
   auto found = merged.summary();
   checks::append(found, checks::check_lost_security(config, kafka));
-  if (auto old = checks::check_kafka_3(controller::finalized_level(kafka, controller::metadata_version_feature)))
+  if (auto old = checks::check_kafka_3(kafka.feature_level(controller::metadata_version_feature)))
     found.push_back(std::move(*old));
   return found;
 }

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 
-#include "jackdaw/metadata/compact_records.hpp"
+#include "jackdaw/metadata/format_version.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
 #include "missing_topics.hpp"
 
@@ -127,9 +127,9 @@ class export_planner {
            std::ranges::count(from_.stored.ineligible_brokers, self_) == 0;
   }
 
-  // With partial copies, an internal partition may have no replica with a full one. Brokers of earlier releases write
-  // only their own replicas, and never have that feature level.
-  bool may_add_replicas() const { return metadata::has_compact_offsets(*copy_.image); }
+  // With partial copies, an internal partition may have no replica with a full one. Below level 4, other nodes may be
+  // exported by 0.5.0, which then writes only their own replicas.
+  bool may_add_replicas() const { return !metadata::is_below_level_4(*copy_.image); }
 
   // A dedicated controller relies on a broker whose controlled shutdown it has logged. That broker must then have the
   // record too, and so everything before it.

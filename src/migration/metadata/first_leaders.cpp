@@ -141,9 +141,15 @@ std::vector<metadata::record> initial_records(const metadata::image& kafka, std:
   const kraft::first_election election(kafka, nodes);
   std::vector<metadata::record> records;
   kafka.for_each_record([&](metadata::record r) {
-    if (auto* partition = std::get_if<metadata::partition_created>(&r)) partition->state = election.prepare(*partition);
-    records.push_back(std::move(r));
+    if (!std::holds_alternative<metadata::partitions_stored>(r)) records.push_back(std::move(r));
   });
+  for (const auto& [id, topic] : kafka.topics()) {
+    for (std::int32_t p = 0; p < topic->partition_count(); ++p) {
+      metadata::partition_created partition{id, partition_id{p}, topic->partition(partition_id{p})};
+      partition.state = election.prepare(partition);
+      records.emplace_back(std::move(partition));
+    }
+  }
   if (kafka.find_topic(registry::schemas_topic) != nullptr) {
     // The empty registry must not assign schema IDs that existing records use.
     const metadata::registry_change read_only{metadata::registry_mode_stored{"", "READONLY"}};

@@ -6,7 +6,7 @@
 #include "jackdaw/controller/features.hpp"
 #include "jackdaw/controller/quotas.hpp"
 #include "jackdaw/controller/topic_names.hpp"
-#include "jackdaw/metadata/compact_records.hpp"
+#include "jackdaw/metadata/format_version.hpp"
 #include "jackdaw/metadata/link_records.hpp"
 #include "jackdaw/registry/topic_view.hpp"
 #include "metadata/conversion.hpp"
@@ -50,7 +50,7 @@ constexpr problem schemas_topic{
     "port 8081. To replace it, run `jackdaw schema import --from-topic` after the migration."};
 
 void check_features(const metadata::image& image, finding_tally& found) {
-  const auto version = controller::stored_level(image, controller::metadata_version_feature);
+  const auto version = image.feature_level(controller::metadata_version_feature);
   if (version < since::oldest) old_metadata_version.report(found, fmt::format("metadata.version={}", version));
   const auto supported = controller::supported_features();
   for (const auto& [name, level] : image.features()) {
@@ -79,7 +79,7 @@ bool is_known(const metadata::acl& a) {
 void store(cluster_state& into, const metadata::record& r) { into.rest.apply(r).value(); }
 
 void import_acls(cluster_state& from, finding_tally& found) {
-  const auto version = controller::stored_level(from.rest.current(), controller::metadata_version_feature);
+  const auto version = from.rest.current().feature_level(controller::metadata_version_feature);
   for (const auto& [id, entry] : from.acls) {
     if (is_unsupported_range(entry.host, version)) inactive_range.report(found, label_of(entry));
     if (is_noncanonical_ipv6(entry.host)) inactive_address.report(found, label_of(entry));
@@ -166,7 +166,7 @@ result<metadata::image_ptr> import_image(cluster_state& from, const std::string&
     import_index = std::max(import_index, broker.registration.epoch.value());
     import_broker(from, broker, found);
   }
-  store(from, metadata::cluster_created{cluster_id, metadata::format_level_max, {}, import_index});
+  store(from, metadata::cluster_created{cluster_id, metadata::format_level, {}, import_index});
   for (auto& [id, topic] : from.topics) {
     if (auto imported = import_topic(from.rest, id, topic); !imported) return imported.error();
     if (topic.name == registry::schemas_topic) schemas_topic.report(found, topic.name);

@@ -60,13 +60,18 @@ std::int16_t version_for(std::string_view feature, std::int16_t level) {
   return is_of_4_0 ? since::kafka_4_0 : since::kafka_4_1;
 }
 
+// Only an imported cluster keeps a lower level. Any other may have stopped before its metadata was upgraded.
+std::int16_t default_version(const metadata::image& image) {
+  return image.is_imported() ? image.feature_level(controller::metadata_version_feature)
+                             : controller::metadata_version_level;
+}
+
 class image_exporter {
  public:
   image_exporter(const metadata::image& image, const metadata_export_options& options)
       : image_(image),
         options_(options),
-        version_(options.metadata_version.value_or(
-            controller::finalized_level(image, controller::metadata_version_feature))),
+        version_(options.metadata_version.value_or(default_version(image))),
         has_elr_(controller::keeps_eligible_replicas(image) && version_ >= since::elr) {}
 
   exported_metadata run() {

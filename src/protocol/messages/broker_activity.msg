@@ -35,7 +35,6 @@ fields
   bad_objects: int32 tag 4
   bad_object: string tag 5
   root_of_other_cluster: string tag 6
-  is_root_unprotected: boolean tag 7
   stale_checkpoint_cause: string tag 9
   undecided_root: string tag 8
   root_dispute: string tag 10

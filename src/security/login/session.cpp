@@ -27,13 +27,6 @@ void append_token_rule(std::string& text, std::string_view name, std::string_vie
   if (!value.empty()) text.append(name).append(1, '=').append(value).push_back('\0');
 }
 
-std::string join_token_rules(const std::set<std::string>& of_listeners) {
-  if (of_listeners.size() == 1 && of_listeners.begin()->empty()) return {};
-  std::string text;
-  for (const auto& rules : of_listeners) text.append(1, '\0').append(rules);
-  return text;
-}
-
 }  // namespace
 
 // Hashing the secret would initialize OpenSSL, which costs every node 2 MiB even without a console.
@@ -113,9 +106,8 @@ std::vector<std::string> session_group_names::resolve(const session_signer& sign
   return {groups.begin(), groups.end()};
 }
 
-token_rules_fingerprints fingerprint_token_rules(const std::vector<const login_policy*>& policies) {
-  std::set<std::string> compatible;
-  std::set<std::string> complete;
+std::string fingerprint_token_rules(const std::vector<const login_policy*>& policies) {
+  std::set<std::string> of_listeners;
   for (const auto* policy : policies) {
     const auto& rules = policy->tokens;
     if (!policy->serves(oauth_mechanism) || rules.keys_url.empty()) continue;
@@ -128,15 +120,17 @@ token_rules_fingerprints fingerprint_token_rules(const std::vector<const login_p
       append_token_rule(text, "principal", claim.path.text);
       append_token_rule(text, "prefix", claim.prefix);
     }
-    compatible.insert(text);
     // The JWKS URL is omitted, because it can differ between brokers.
     append_token_rule(text, "issuer", rules.issuer);
     append_token_rule(text, "subject", rules.subject_claim);
     for (const auto& audience : std::set<std::string>(rules.audiences.begin(), rules.audiences.end()))
       append_token_rule(text, "audience", audience);
-    complete.insert(std::move(text));
+    of_listeners.insert(std::move(text));
   }
-  return {join_token_rules(compatible), join_token_rules(complete)};
+  if (of_listeners.size() == 1 && of_listeners.begin()->empty()) return {};
+  std::string text;
+  for (const auto& rules : of_listeners) text.append(1, '\0').append(rules);
+  return text;
 }
 
 }  // namespace jackdaw::security

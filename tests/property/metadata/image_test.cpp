@@ -129,7 +129,7 @@ TEST_P(image_property, a_snapshot_gives_the_same_image) {
 TEST_P(image_property, compact_records_have_the_same_effect) {
   SCOPED_TRACE("seed " + std::to_string(GetParam()));
   record_source source(GetParam());
-  const auto start = *image_from_snapshot({}, {feature_level_set{std::string(format_feature), 1}});
+  const auto start = image::empty();
   image_builder plain(start);
   image_builder compact(start);
   model now;
@@ -137,7 +137,7 @@ TEST_P(image_property, compact_records_have_the_same_effect) {
     std::vector<record> records;
     for (auto count = source.random().below(20); count > 0; --count) now.apply(records.emplace_back(source.next(now)));
     for (const auto& r : records) ASSERT_TRUE(plain.apply(r));
-    records = *decode(encode(compact_records(compact.current(), records)));
+    records = *decode(encode(compact_records(records)));
     for (const auto& r : records) ASSERT_TRUE(compact.apply(r));
     const delta expected = plain.finish({});
     const delta actual = compact.finish({});

@@ -64,7 +64,7 @@ class storm {
   }
 
   void use_partial_copies() {
-    c_.config.allows_partial_copies = true;
+    has_partial_copies_ = true;
     c_.config.full_observer_timeout = std::chrono::seconds(2);
     for (int i = 1; i <= size_; ++i) {
       c_.node(i).is_broker = !c_.first_voters.contains(node_name(i));
@@ -91,7 +91,7 @@ class storm {
     if (random().one_in(trouble_)) trouble();
     if (random().one_in(60)) change_something();
     if (replaces_disks_ && random().one_in(20)) mind_disks();
-    if (c_.config.allows_partial_copies && random().one_in(500)) change_role(any());
+    if (has_partial_copies_ && random().one_in(500)) change_role(any());
   }
 
   void change_role(int i) {
@@ -138,7 +138,7 @@ class storm {
     if (!c_.node(i).raft || !c_.raft(i).is_leader()) return;
     const std::string text = "p" + std::to_string(++proposed_);
     const std::string mixed[] = {text, text + "+offsets", "+" + text};
-    c_.propose(i, c_.config.allows_partial_copies ? mixed[random().below(3)] : text);
+    c_.propose(i, has_partial_copies_ ? mixed[random().below(3)] : text);
   }
 
   // Also of a majority, as long as one node has the last entry that was committed: no log may begin beside its own.
@@ -218,7 +218,7 @@ class storm {
         if (!n.disk->is_partial()) compare(false, whole);
       }
     }
-    if (c_.config.allows_partial_copies) check_applied(c_);
+    if (has_partial_copies_) check_applied(c_);
   }
 
   // Without faults everything that was committed reaches everybody, and new proposals are committed.
@@ -227,7 +227,7 @@ class storm {
     for (int i = 1; i <= size_; ++i) {
       if (!c_.node(i).raft) c_.start(i);
     }
-    c_.advance(std::chrono::seconds(c_.config.allows_partial_copies ? 40 : 20));
+    c_.advance(std::chrono::seconds(has_partial_copies_ ? 40 : 20));
     const int leader = c_.leader();
     ASSERT_NE(leader, 0);
     ASSERT_TRUE(c_.propose(leader, "the end"));
@@ -255,6 +255,7 @@ class storm {
 
   cluster c_;
   int size_;
+  bool has_partial_copies_ = false;
   bool replaces_disks_;
   bool loses_disks_;
   int replaced_ = 0;

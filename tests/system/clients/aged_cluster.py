@@ -122,9 +122,7 @@ class AgedCluster(contextlib.ExitStack):
         self.create_link()
 
     def create_link(self) -> None:
-        """A mirror keeps only the state of producer IDs that its own cluster has not issued, and its first link reserves the next IDs.
-
-        The link also raises the feature level, which backups need."""
+        """A mirror keeps only the state of producer IDs that its own cluster has not issued, and its first link reserves the next IDs."""
         self.nodes.link_to(self.source, '--topics', 'none-yet')
         with self.source.client(1) as client:
             while self.source.ask(lambda _: client.init_producer_id())[0] < FIXTURE_PRODUCER_IDS:

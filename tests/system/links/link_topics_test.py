@@ -3,14 +3,11 @@
 import select
 import shutil
 import socket
-import tarfile
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 
-from support import older_releases
-from support.broker import Broker
 from link_consumers import member, read
-from support.links import SETTINGS, LinkTest, OneNode, ThreeNodes, now_ms, numbers
+from support.links import LinkTest, ThreeNodes, now_ms, numbers
 
 
 def output(done):
@@ -187,15 +184,8 @@ class Topics(LinkTest):
         self.assert_mirrored(source, target, 'orders')
         self.assertEqual((target.committed('billing', 'orders'), share_start_offset(target, 'workers')), (5, 5))
 
-    def test_failback_rewinds_share_groups_below_feature_level_4(self):
-        # A cluster that an earlier release created does not raise its feature level to 4 automatically.
-        primary = OneNode()
-        primary.broker.__exit__()
-        primary.broker = Broker((*older_releases.SETTINGS, *SETTINGS), port=primary.ports[1])
-        with tarfile.open(older_releases.RELEASES / 'format-3-stopped.tar.xz') as archive:
-            archive.extractall(primary.broker.folder)
-        primary, standby = self.enterContext(primary), self.start()
-        primary.run('cluster', 'features', 'jackdaw.metadata.version=3')
+    def test_failback_rewinds_share_groups(self):
+        primary, standby = self.start(), self.start()
         primary.create('orders')
         primary.write('orders', numbers(10))
         standby.link_to(primary, '--topics', 'orders')
@@ -208,8 +198,6 @@ class Topics(LinkTest):
         primary.link('failback', '--execute')
         self.assert_mirrored(standby, primary, 'orders')
         self.assertEqual(share_start_offset(primary, 'workers'), 10)
-        features = primary.request('api_versions', 3, client_software_name='test', client_software_version='1')['finalized_features']
-        self.assertEqual([f['max_version_level'] for f in features if f['name'] == 'jackdaw.metadata.version'], [3])
 
     def test_failover_during_a_recopy_rewinds_groups_and_says_where_the_records_are(self):
         source, target = self.start(), self.start()

@@ -64,15 +64,11 @@ def epoch_end(client, epoch):
 
 
 class ImportedAndLinked(LinkTest):
-    def test_features_are_kafkas_until_a_link_is_created(self):
+    def test_an_imported_cluster_is_upgraded_and_can_have_links(self):
         cluster = self.enterContext(KafkaCluster('one'))
         imported = Imported(cluster.convert().start())
-        imported.commit('new', TOPIC, 0)
-        cluster.stop().start()
-        imported.commit('newer', TOPIC, 0)
-        self.assertIsNone(imported.jackdaw_level())
+        self.assertEqual(imported.jackdaw_level(), 4)
         imported.link_to(self.start())
-        self.wait_for(imported, imported.jackdaw_level, 4)
 
     def test_failback_keeps_and_replicates_decreasing_epochs(self):
         epochs = [-1, 0, 900, 900, 1, 1]

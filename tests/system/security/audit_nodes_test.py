@@ -80,7 +80,7 @@ class OneNode(unittest.TestCase):
                 send_in_envelope(client, name, 0, 'User:admin')
         with self.connect_as_node('app') as client:
             send_in_envelope(client, 'call_schema_registry', 0, 'User:admin')
-        forwarded = [r for r in self.final_records() if r.client_id == 'forwarded' and r.operation != 'feature_changed']
+        forwarded = [r for r in self.final_records() if r.client_id == 'forwarded']
         self.assertEqual([r.line for r in forwarded if r.principal != 'User:admin' or r.result == 'denied'
                           or 'forwarded by User:app' not in r.line], [])
         # A registry call is recorded by its route.

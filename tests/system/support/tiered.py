@@ -104,7 +104,6 @@ class TieredCluster(Jackdaws):
         return self.store / re.findall(r'verified \(.*key=(\S+)/cluster', self.brokers[1].said('Remote store verified'))[-1]
 
     def wait_for_claim(self) -> None:
-        """The first claim follows the feature level that enables ownership, and raising that needs all controllers."""
         root = self.root()
         wait_for(lambda: any(root.glob('cluster-owner-*')))
 

@@ -6,8 +6,6 @@ import time
 import unittest
 
 from support.broker import Broker
-from support.recovery_case import eventually
-from support.restores import SNAPSHOTS, cli
 from support.three_nodes import CLUSTER_ID, NODES
 from support.tiered import EARLIEST, EARLIEST_LOCAL, ENVIRONMENT, HOUR, LATEST_TIERED, TieredCluster
 from tiered_producer import Producer
@@ -146,42 +144,6 @@ class Uploads(unittest.TestCase):
         self.cluster.configure(remote_log_manager_copy_max_bytes_per_second=None)
         self.assertNotIn(120, uploaded)
         wait_for(lambda: end_offsets(topic), [120])
-
-
-class BelowLevel4(unittest.TestCase):
-    def test_old_metadata_snapshots_are_deleted(self):
-        cluster = TieredCluster([SNAPSHOTS])
-        arguments = {process: process.arguments for process in cluster.each_process()}
-        for process, given in arguments.items():   # with a store, the cluster would raise the level to 4
-            process.arguments = [SNAPSHOTS if 'remote.storage.url=' in argument else argument for argument in given]
-
-        def restart(*overrides):   # without node 3, the level cannot be raised
-            for node in NODES:
-                cluster.kill(node)
-            for process, given in arguments.items():
-                process.arguments = [*given, *overrides]
-            for node in 1, 2:
-                cluster.launch(node)
-
-        def snapshots():
-            return sorted(root.glob('metadata/*.snapshot'))
-
-        def snapshots_after_change():
-            cluster.configure(log_retention_ms=time.monotonic_ns())
-            return snapshots()
-
-        with cluster:
-            eventually(lambda: cli('-b', cluster.servers(), 'cluster', 'features', 'jackdaw.metadata.version=3'))
-            restart()
-            root = cluster.root()
-            wait_for(lambda: len(snapshots_after_change()) >= 5)
-            # As with the defaults, the last listing of claims (valid for 2 s here) has expired at each upload.
-            restart('--override', 'jackdaw.remote.storage.snapshot.interval.ms=3000')
-            oldest = snapshots()[-5]
-            wait_for(lambda: oldest in (found := snapshots_after_change()) or len(found) != 5, False)
-            self.assertEqual(list(root.glob('cluster-owner-*')), [])
-            wait_for(lambda: any(f'metadata snapshot" key={oldest.relative_to(cluster.store)}' in broker.output()
-                                 for broker in cluster.brokers.values()))
 
 
 class WithoutPeriodicChecks(unittest.TestCase):

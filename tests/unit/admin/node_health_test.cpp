@@ -30,7 +30,6 @@ TEST(node_health, a_disk_is_told_of_from_four_fifths_on) {
 
 TEST(node_health, the_fix_for_another_owner_names_the_root) {
   EXPECT_TRUE(remote_root_not_owned("abc").found.way_out.ends_with("jackdaw.remote.storage.read.only.root=abc"));
-  EXPECT_TRUE(remote_root_unprotected().is_hint);
 }
 
 TEST(node_health, a_hint_that_needs_action_is_a_warning_in_the_console) {
@@ -38,7 +37,7 @@ TEST(node_health, a_hint_that_needs_action_is_a_warning_in_the_console) {
     problem.broker = broker_id{1};
     return finding_from(problem).severity;
   };
-  EXPECT_TRUE(severity_of(remote_root_unprotected()) == finding_severity::warning);
+  EXPECT_TRUE(severity_of(remote_root_undecided("abc")) == finding_severity::warning);
   EXPECT_TRUE(severity_of(remote_deletions_postponed()) == finding_severity::info);
 }
 

@@ -109,6 +109,7 @@ TEST_F(admin, only_features_that_are_there_are_offered) {
     for (const auto& f : got.finalized_features) finalized[f.name] = f.max_version_level;
     EXPECT_EQ(finalized, (std::map<std::string_view, int>{{"eligible.leader.replicas.version", 1},
                                                           {"group.version", 1},
+                                                          {"jackdaw.metadata.version", 4},
                                                           {"kraft.version", 1},
                                                           {"metadata.version", 33},
                                                           {"share.version", 2},
@@ -124,11 +125,11 @@ TEST_F(admin, features_are_updated_in_every_version) {
     protocol::update_features_request asked;
     auto& f = asked.feature_updates.emplace_back();
     f.feature = "metadata.version";
-    f.max_version_level = 30;
+    f.max_version_level = 33;
     const auto same = b.call<protocol::update_features_response>(v, asked);
     EXPECT_EQ(same.error_code, error_code::none);
     EXPECT_EQ(same.results.size(), v < 2 ? 1U : 0U);
-    asked.feature_updates[0].max_version_level = 29;
+    asked.feature_updates[0].max_version_level = 32;
     const auto down = b.call<protocol::update_features_response>(v, asked);
     EXPECT_EQ(down.error_code, error_code::invalid_update_version);
     EXPECT_TRUE(down.error_message);

@@ -139,17 +139,6 @@ TEST_P(failover, partitions_are_looked_at_once_for_one_broker_that_dies) {
   EXPECT_EQ(cluster.state(lead).metadata->watch()->walks(), before + 1);
 }
 
-TEST_P(failover, voter_that_was_rolled_back_blocks_the_new_metadata_format) {
-  ASSERT_NO_FATAL_FAILURE(start_all());
-  auto& member = *cluster.state(*controller()).metadata;
-  EXPECT_FALSE(member.voter_blocking_format());
-  const auto older = other_than(*controller());
-  auto& routes = member.peers().routes();
-  if (const auto route = routes.route_to(older)) routes.on_closed(*route);
-  routes.learn(*member.address_of(older), {.accepts_replies = false});
-  EXPECT_EQ(member.voter_blocking_format(), older);
-}
-
 TEST_P(failover, repeated_shutdown_heartbeats_do_not_restart_the_walk) {
   ASSERT_NO_FATAL_FAILURE(start_all());
   ASSERT_NO_FATAL_FAILURE(create("t", 12));

@@ -1,7 +1,6 @@
 // The first write to a replicated partition, with failures.
 #include <gmock/gmock.h>
 
-#include "jackdaw/metadata/compact_records.hpp"
 #include "replication_fixture.hpp"
 
 namespace jackdaw::testing {
@@ -20,7 +19,7 @@ class first_writes : public replication_test {
       state.leader = n1;
       state.is_unallocated = true;
       return std::vector<metadata::record>{
-          metadata::feature_level_set{std::string(metadata::format_feature), metadata::compact_partitions_level},
+
           metadata::topic_created{"t", topic}, metadata::partition_created{topic, partition_id{0}, state}};
     });
     cluster.run_for(std::chrono::seconds(1));

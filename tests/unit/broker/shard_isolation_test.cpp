@@ -74,8 +74,6 @@ TEST_F(shard_isolation, a_change_wakes_only_the_owners) {
   change_retention("t", 1);
   EXPECT_EQ(take_woken(), involved);
   ASSERT_EQ(commit(b, "g", {}, "t", 0, 3), error_code::none);
-  take_woken();  // the first commit raises a feature level
-  ASSERT_EQ(commit(b, "g", {}, "t", 0, 4), error_code::none);
   EXPECT_EQ(take_woken(), shard_numbers{0});
   ASSERT_EQ(delete_topic(b, "t"), error_code::none);
   EXPECT_EQ(take_woken(), involved);

@@ -5,7 +5,6 @@
 #include "jackdaw/protocol/messages/describe_transactions.hpp"
 #include "jackdaw/protocol/messages/find_coordinator.hpp"
 #include "jackdaw/protocol/messages/txn_offset_commit.hpp"
-#include "jackdaw/protocol/messages/update_features.hpp"
 #include "jackdaw/protocol/messages/write_txn_markers.hpp"
 #include "transaction_fixture.hpp"
 
@@ -128,7 +127,7 @@ TEST_F(transaction_errors, markers_of_nobody_are_refused) {
   EXPECT_EQ(mark(1, 0), error_code::none) << "as kafka-transactions may send it";
 }
 
-TEST_F(transaction_errors, without_the_feature_there_are_no_transactions) {
+TEST_F(transaction_errors, an_old_cluster_gets_transactions_before_the_next_decision) {
   // As in a cluster that was made by an older version.
   bool is_done = false;
   broker::submit_metadata(
@@ -139,17 +138,15 @@ TEST_F(transaction_errors, without_the_feature_there_are_no_transactions) {
       [&](const result<void>& outcome) { is_done = bool(outcome); });
   b.run();
   ASSERT_TRUE(is_done);
-  EXPECT_EQ(ask_init(5, -1, -1), error_code::coordinator_not_available);
-  protocol::find_coordinator_request find;
-  find.key_type = 1;
-  find.coordinator_keys = {"tx"};
-  EXPECT_EQ(b.call<protocol::find_coordinator_response>(4, find).coordinators.at(0).error_code,
-            error_code::coordinator_not_available);
-  protocol::update_features_request raise;
-  auto& f = raise.feature_updates.emplace_back();
-  f.feature = "transaction.version";
-  f.max_version_level = 2;
-  EXPECT_EQ(b.call<protocol::update_features_response>(1, raise).error_code, error_code::none);
+  broker::submit_metadata(
+      b.state(0),
+      [](const metadata::image& image, random_source&) {
+        EXPECT_EQ(image.feature_level("transaction.version"), 2);
+        return std::vector<metadata::record>();
+      },
+      [](const result<void>&) {});
+  b.run();
+  EXPECT_EQ(b.state(0).image->feature_level("transaction.version"), 2);
   EXPECT_EQ(ask_init(5, -1, -1), error_code::none);
 }
 

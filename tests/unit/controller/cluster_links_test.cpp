@@ -11,8 +11,6 @@ using link::mirror_change;
 
 class cluster_links : public linked_cluster_test {
  protected:
-  std::int16_t level() const { return finalized_level(c_.image(), metadata::format_feature); }
-
   static metadata::acl acl_on(metadata::resource_type type, const char* name) {
     using namespace metadata;
     return {type, pattern_type::literal, name, "User:ann", acl_permission::allow, acl_operation::all, "*"};
@@ -48,37 +46,11 @@ class cluster_links : public linked_cluster_test {
   metadata::quota_entity ann_{{{"user", "ann"}}};
 };
 
-TEST_F(cluster_links, a_new_cluster_raises_the_feature_level_with_its_first_link) {
+TEST_F(cluster_links, a_dry_run_creates_no_link) {
   auto dry_run = request_for(action::create);
   dry_run.validate_only = true;
   EXPECT_TRUE(send(dry_run).ok());
-  EXPECT_EQ(level(), 0);
-  ASSERT_TRUE(send(action::create).ok());
-  EXPECT_TRUE(std::holds_alternative<metadata::feature_level_set>(records_.front()));
-  EXPECT_EQ(level(), 4);
-}
-
-TEST_F(cluster_links, an_upgraded_cluster_can_roll_back_until_the_operator_raises_the_level) {
-  c_ = {};
-  c_.apply({metadata::cluster_created{"abc"}}).brokers(1);
-  expect_rejected(send(action::create), error_code::invalid_request,
-                  "jackdaw cluster features jackdaw.metadata.version=3");
-  c_.apply({metadata::feature_level_set{std::string(metadata::format_feature), 3}});
-  auto excluding = request_for(action::create);
-  excluding.settings.push_back({"topics.exclude", as_bytes("a"), {}});
-  expect_rejected(send(excluding), error_code::invalid_request, "jackdaw.metadata.version=4");
-  EXPECT_TRUE(send(action::create).ok());
-  expect_rejected(send(action::recopy), error_code::invalid_request, "jackdaw.metadata.version=4");
-}
-
-TEST_F(cluster_links, older_nodes_prevent_the_first_link) {
-  older_voter_ = broker_id{9};
-  expect_rejected(send(action::create), error_code::invalid_request, "controller 9");
-  older_voter_.reset();
-  auto older = *c_.image().find_broker(broker_id{3});
-  older.features.clear();
-  c_.apply({older});
-  expect_rejected(send(action::create), error_code::invalid_request, "Upgrade all nodes");
+  EXPECT_TRUE(records_.empty());
 }
 
 TEST_F(cluster_links, producer_ids_are_skipped_once_and_leave_room_for_a_recovery) {
@@ -164,15 +136,13 @@ TEST_F(cluster_links, acls_follow_without_removing_local_ones_or_granting_the_cl
   EXPECT_EQ(copy_acls({}), names{"local"});
 }
 
-TEST_F(cluster_links, a_deleted_local_acl_does_not_return_at_level_3) {
+TEST_F(cluster_links, a_deleted_local_acl_does_not_return) {
   using names = std::vector<std::string>;
   const auto own = acl_on(metadata::resource_type::group, "billing");
-  c_.apply({metadata::feature_level_set{std::string(metadata::format_feature), 3}, metadata::acl_changed{own}});
-  older_voter_ = broker_id{9};
+  c_.apply({metadata::acl_changed{own}});
   auto creation = request_for(action::create);
   creation.settings.push_back({"sync.acls", as_bytes("true"), {}});
   ASSERT_TRUE(send(creation).ok());
-  ASSERT_EQ(level(), 3);
   EXPECT_EQ(copy_acls({own}), names{"billing"});
   protocol::delete_acls_request deletion;
   deletion.filters.push_back({1, "billing", 1, std::nullopt, std::nullopt, 1, 1, {}});
@@ -180,7 +150,7 @@ TEST_F(cluster_links, a_deleted_local_acl_does_not_return_at_level_3) {
   EXPECT_EQ(copy_acls({own}), names{});
   c_.apply({metadata::acl_changed{own}});
   EXPECT_EQ(copy_acls({own}), names{"billing"});
-  EXPECT_TRUE(c_.image().find_link("dr")->mirrored_acls.empty()) << "release 0.2.0 would own it";
+  EXPECT_EQ(copy_acls({}), names{"billing"});
 }
 
 TEST_F(cluster_links, an_acl_stays_while_another_link_has_it) {

@@ -196,6 +196,7 @@ TEST_F(eligible_replicas, a_leader_that_was_killed_and_is_back_before_anybody_no
   EXPECT_EQ(now(), "leader 2 isr 2,3");
   c_.topic("u", 1, {broker_id(2), broker_id(3)});
   registration r;
+  r.features = features_of_registration();
   r.id = broker_id(2);
   r.incarnation = uuid{5, 5};
   r.directories = {uuid{9, 1}};
@@ -211,6 +212,7 @@ TEST_F(eligible_replicas, a_leader_that_lost_records_and_is_the_only_one_leads_i
   s.elr = {};
   c_.change("t", s);
   registration r;
+  r.features = features_of_registration();
   r.id = broker_id(1);
   r.incarnation = uuid{5, 5};
   r.directories = {uuid{9, 1}};
@@ -223,6 +225,7 @@ TEST_F(eligible_replicas, a_leader_that_lost_records_and_is_the_only_one_leads_i
 TEST_F(eligible_replicas, a_broker_with_very_much_to_leave_stays_fenced_until_it_has) {
   c_.topic("many", 2300, {broker_id(1), broker_id(2)});
   registration r;
+  r.features = features_of_registration();
   r.id = broker_id(1);
   r.incarnation = uuid{5, 5};
   r.directories = {uuid{9, 1}};
@@ -259,6 +262,7 @@ class lonely_broker : public eligible_replicas {
     r_.directories = {uuid{9, 1}};
   }
   std::size_t come_back() {
+    r_.features = features_of_registration();
     c_.apply(register_broker(c_.image(), r_, broker_epoch(5000), false).records);
     const auto unfenced = unfence_broker(c_.image(), c_.config_, broker_id(1), broker_epoch(5000)).records;
     c_.apply(unfenced);
@@ -311,6 +315,7 @@ TEST_F(eligible_replicas, a_clean_end_is_one_whose_epoch_is_known) {
   c_.restart(1, true);
   EXPECT_FALSE(c_.image().find_broker(broker_id(1))->unclean_end);
   registration r;
+  r.features = features_of_registration();
   r.id = broker_id(1);
   r.incarnation = uuid{5, 5};
   r.previous_epoch = broker_epoch(101);
@@ -329,6 +334,7 @@ TEST_F(eligible_replicas, a_forgotten_broker_is_not_trusted_when_it_comes_back) 
   c_.apply(unregister_broker(c_.image(), c_.config_, broker_id(1)).records);
   EXPECT_EQ(now(), "leader -1 elr 1,2 last 1");
   registration r;
+  r.features = features_of_registration();
   r.id = broker_id(1);
   r.incarnation = uuid{5, 5};
   const auto back = register_broker(c_.image(), r, broker_epoch(5000), false);

@@ -2,7 +2,7 @@
 #include "jackdaw/controller/features.hpp"
 
 #include "jackdaw/controller/brokers.hpp"
-#include "jackdaw/metadata/compact_records.hpp"
+#include "jackdaw/metadata/format_version.hpp"
 #include "support.hpp"
 
 namespace jackdaw::controller {
@@ -103,8 +103,7 @@ TEST_F(features, a_new_cluster_has_the_highest_levels) {
   cluster fresh;
   fresh.apply(records_of_new_cluster("abc", broker_config{}));
   EXPECT_EQ(fresh.image().cluster_id(), "abc");
-  for (const auto& f : supported_features())
-    EXPECT_EQ(finalized_level(fresh.image(), f.name), f.name == metadata::format_feature ? 0 : f.max);
+  for (const auto& f : supported_features()) EXPECT_EQ(fresh.image().feature_level(f.name), f.max);
   EXPECT_TRUE(keeps_eligible_replicas(fresh.image()));
   EXPECT_EQ(fresh.image().configs(metadata::config_resource::broker, ""), (config_map{{"min.insync.replicas", "1"}}));
 }
@@ -117,85 +116,23 @@ TEST_F(features, a_level_waits_for_the_last_broker_that_does_not_know_it) {
     older.features.clear();
     c_.apply({older});
   }
-  EXPECT_FALSE(serves_transactions(c_.image()));
   EXPECT_EQ(update(feature, 2).code, error_code::invalid_update_version);
-  EXPECT_TRUE(update("eligible.leader.replicas.version", 1).ok()) << "which was there before brokers said so";
   for (const auto id : {1, 2}) {
     auto now = *c_.image().find_broker(broker_id{id});
     now.features = features_of_registration();
     c_.apply({now});
     EXPECT_EQ(update(feature, 2).ok(), id == 2);
   }
-  EXPECT_TRUE(serves_transactions(c_.image()));
+  EXPECT_EQ(c_.image().feature_level(feature), 2);
 }
 
-// The features that a broker of release 99aace6 names.
-std::vector<metadata::feature_support> features_up_to_4_3() {
-  auto all = features_of_registration();
-  for (auto& f : all) {
-    if (f.name == "metadata.version") f.max = 30;
+TEST_F(features, jackdaws_own_level_cannot_be_changed) {
+  c_.apply(records_of_new_cluster("abc", broker_config{}));
+  for (const std::int8_t type : {1, 2, 3}) {
+    for (const std::int16_t other : {0, 3, 5})
+      EXPECT_EQ(update(metadata::format_feature, other, type).code, error_code::invalid_update_version);
   }
-  return all;
-}
-
-TEST_F(features, a_new_cluster_lets_in_the_release_before) {
-  cluster fresh;
-  fresh.apply(records_of_new_cluster("abc", broker_config{}));
-  registration who;
-  who.id = broker_id{1};
-  who.features = features_up_to_4_3();
-  const auto decided = register_broker(fresh.image(), who, broker_epoch{5}, false);
-  EXPECT_TRUE(decided.reply.outcome.ok());
-  EXPECT_EQ(finalized_level(fresh.apply(decided.records).image(), "metadata.version"), 30);
-}
-
-TEST_F(features, metadata_version_is_4_4_once_all_brokers_know_it) {
-  constexpr std::string_view feature = "metadata.version";
-  c_.brokers(2);
-  EXPECT_EQ(finalized_level(c_.image(), feature), 20) << "a level below 4.3 waits for an administrator";
-  ASSERT_TRUE(update(feature, 30).ok());
-  auto second = *c_.image().find_broker(broker_id{2});
-  for (const auto& older : {features_up_to_4_3(), std::vector<metadata::feature_support>{}}) {
-    second.features = older;
-    EXPECT_EQ(finalized_level(c_.apply({second}).image(), feature), 30);
-    EXPECT_EQ(update(feature, 33).code, error_code::invalid_update_version);
-  }
-  second.features = features_of_registration();
-  EXPECT_EQ(finalized_level(c_.apply({second}).image(), feature), 33);
-  EXPECT_EQ(update(feature, 30, 2).code, error_code::invalid_update_version) << "a downgrade";
-  EXPECT_TRUE(update(feature, 33).ok());
-  EXPECT_EQ(level(), 33);
-}
-
-TEST_F(features, a_new_cluster_enables_compact_offsets_once_all_brokers_support_them) {
-  cluster fresh;
-  fresh.apply(records_of_new_cluster("abc", broker_config{})).brokers(2);
-  auto older = *fresh.image().find_broker(broker_id{2});
-  older.fenced = true;
-  for (auto& f : older.features) {
-    if (f.name == metadata::format_feature) f.max = 3;
-  }
-  EXPECT_FALSE(may_enable_compact_offsets(fresh.apply({older}).image()));
-  EXPECT_TRUE(may_enable_compact_offsets(fresh.broker(2).image()));
-  fresh.apply({metadata::feature_level_set{std::string(metadata::format_feature), metadata::compact_offsets_level}});
-  EXPECT_FALSE(may_enable_compact_offsets(fresh.image()));
-
-  registration who;
-  who.id = broker_id{3};
-  who.features = older.features;
-  EXPECT_EQ(register_broker(fresh.image(), who, broker_epoch{5}, false).reply.outcome.code,
-            error_code::unsupported_version);
-}
-
-TEST_F(features, a_cluster_of_0_2_0_enables_compact_offsets_only_on_request_and_permanently) {
-  c_.apply({metadata::cluster_created{"abc", 3}}).brokers(2);
-  EXPECT_FALSE(may_enable_compact_offsets(c_.image()));
-  EXPECT_EQ(metadata::offset_encoding_of(c_.image()), metadata::offset_encoding::plain);
-  EXPECT_EQ(update(metadata::format_feature, 5).code, error_code::invalid_update_version);
-  ASSERT_TRUE(update(metadata::format_feature, 4).ok());
-  EXPECT_EQ(metadata::offset_encoding_of(c_.image()), metadata::offset_encoding::packed);
-  for (const std::int8_t type : {1, 2, 3})
-    EXPECT_EQ(update(metadata::format_feature, 3, type).code, error_code::invalid_update_version);
+  EXPECT_TRUE(update(metadata::format_feature, 4).ok());
 }
 
 TEST_F(features, transactions_stay_once_they_are_there) {

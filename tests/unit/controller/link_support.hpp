@@ -29,7 +29,7 @@ class linked_cluster_test : public ::testing::Test {
     return request;
   }
   verdict send(const link_request& request) {
-    auto reply = commit(update_cluster_link({c_.image(), config_, random_, older_voter_, !older_voter_}, request));
+    auto reply = commit(update_cluster_link({c_.image(), config_, random_}, request));
     results_ = std::move(reply.mirrors);
     return reply.outcome;
   }
@@ -74,7 +74,7 @@ class linked_cluster_test : public ::testing::Test {
 
   template <class Reply>
   Reply commit(decision<Reply> decided) {
-    records_ = metadata::compact_records(c_.image(), std::move(decided.records));
+    records_ = metadata::compact_records(std::move(decided.records));
     c_.apply(metadata::decode(metadata::encode(records_)).value());
     return std::move(decided.reply);
   }
@@ -82,7 +82,6 @@ class linked_cluster_test : public ::testing::Test {
   broker_config config_;
   random_source random_{1};
   cluster c_;
-  std::optional<broker_id> older_voter_;
   std::vector<metadata::record> records_;  // of the last decision
   std::vector<verdict> results_;
 };

@@ -321,8 +321,7 @@ TEST_F(acls_after_failback, a_revocation_applies_after_the_link_is_recreated_and
   expect_revocation_on_new_mirror();
 }
 
-TEST_F(acls_after_failback, a_revocation_applies_after_the_topic_is_deleted_without_a_link_at_level_3) {
-  c_.apply({metadata::feature_level_set{std::string(metadata::format_feature), metadata::cluster_links_level}});
+TEST_F(acls_after_failback, a_revocation_applies_after_the_topic_is_deleted_without_a_link) {
   ASSERT_TRUE(update(link::mirror_change::promote, "t").ok());
   ASSERT_TRUE(send(link::action::remove).ok());
   delete_failed_back_topic();

@@ -229,7 +229,6 @@ TEST_F(mirror_topics, a_failback_stores_the_fork_points) {
 }
 
 TEST_F(mirror_topics, a_failback_that_allocates_below_min_isr_keeps_the_inactive_replicas_eligible) {
-  c_.apply({metadata::feature_level_set{std::string(metadata::format_feature), metadata::compact_partitions_level}});
   config_.lazy_partitions_threshold = 0;
   protocol::create_topics_request request;
   auto& topic = request.topics.emplace_back();

@@ -109,6 +109,7 @@ class random_cluster : public walking_cluster {
   void register_again(broker_id id, bool clean) {
     const bool was_known = image().find_broker(id) != nullptr;
     registration r;
+    r.features = features_of_registration();
     r.id = id;
     r.incarnation = uuid{6, ++epochs_};
     if (clean) r.previous_epoch = epoch(id);

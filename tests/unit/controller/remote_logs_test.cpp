@@ -63,11 +63,7 @@ TEST_F(remote_logs, only_advancing_the_start_skips_offsets) {
   EXPECT_EQ(log().start, offset{10});
 }
 
-TEST_F(remote_logs, search_mark_requires_level_4_and_survives_commits_and_snapshots) {
-  const std::string feature("jackdaw.metadata.version");
-  c_.apply({metadata::feature_level_set{feature, 3}});
-  EXPECT_EQ(submit(metadata::mark_searched{2}), status::rejected);
-  c_.apply({metadata::feature_level_set{feature, 4}});
+TEST_F(remote_logs, search_mark_survives_commits_and_snapshots) {
   EXPECT_EQ(submit(metadata::mark_searched{2}), status::applied);
   EXPECT_EQ(submit(metadata::mark_searched{1}), status::applied);
   fill(10);

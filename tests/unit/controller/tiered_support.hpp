@@ -30,7 +30,7 @@ class tiered_cluster_test : public ::testing::Test {
       entry.name = key;
       entry.value = value;
     }
-    return commit(incremental_alter_configs(c_.image(), request, config_, older_voter_)).at(0).outcome;
+    return commit(incremental_alter_configs(c_.image(), request, config_)).at(0).outcome;
   }
   verdict enable(const std::string& name = "t") { return alter({{"remote.storage.enable", "true"}}, name); }
   verdict disable() { return alter({{"remote.storage.enable", "false"}, {"remote.log.delete.on.disable", "true"}}); }
@@ -38,7 +38,7 @@ class tiered_cluster_test : public ::testing::Test {
   verdict send(protocol::alter_remote_logs_request request, int broker = 1) {
     request.broker_id = broker_id{broker};
     if (request.broker_epoch == broker_epoch{}) request.broker_epoch = c_.epoch_of(broker);
-    return commit(alter_remote_logs(c_.image(), request, older_voter_)).outcome;
+    return commit(alter_remote_logs(c_.image(), request)).outcome;
   }
   verdict propose(std::string_view root) {
     protocol::alter_remote_logs_request request;
@@ -55,7 +55,6 @@ class tiered_cluster_test : public ::testing::Test {
 
   broker_config config_;
   cluster c_;
-  std::optional<broker_id> older_voter_;
   std::vector<metadata::record> records_;  // of the last decision
 };
 

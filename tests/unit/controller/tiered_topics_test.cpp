@@ -24,26 +24,10 @@ class tiered_topics : public tiered_cluster_test {
   }
 };
 
-TEST_F(tiered_topics, first_tiered_topic_raises_the_level_once) {
+TEST_F(tiered_topics, a_topic_can_be_created_tiered) {
   config_.lazy_partitions_threshold = 0;
   ASSERT_TRUE(create({}).ok());
-  EXPECT_EQ(records_of<metadata::feature_level_set>(records_).size(), 1U);
-  EXPECT_TRUE(metadata::has_tiered_storage_level(c_.image()));
   EXPECT_TRUE(c_.image().is_tiered(c_.id_of("new")));
-}
-
-TEST_F(tiered_topics, upgraded_cluster_waits_for_the_operator) {
-  c_.apply({metadata::cluster_created{"abc"}});
-  expect_rejected(enable(), "jackdaw cluster features jackdaw.metadata.version=2");
-  expect_rejected(propose("root"), "jackdaw.metadata.version=2");
-  c_.apply({metadata::feature_level_set{"jackdaw.metadata.version", 2}});
-  EXPECT_TRUE(enable().ok());
-}
-
-TEST_F(tiered_topics, older_voter_prevents_the_automatic_upgrade) {
-  older_voter_ = broker_id{7};
-  expect_rejected(enable(), "controller 7");
-  expect_rejected(propose("root"), "controller 7");
 }
 
 TEST_F(tiered_topics, every_registered_broker_needs_a_store) {
@@ -120,7 +104,6 @@ TEST_F(tiered_topics, each_ended_generation_leaves_a_deletion_entry) {
 TEST_F(tiered_topics, first_valid_root_wins) {
   for (const auto* root : {"..", "a/b", "first", "second"}) propose(root);
   EXPECT_EQ(c_.image().remote_roots(), std::vector<std::string>{"first"});
-  EXPECT_TRUE(metadata::has_tiered_storage_level(c_.image()));
 }
 
 }  // namespace

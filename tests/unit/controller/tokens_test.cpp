@@ -68,23 +68,17 @@ metadata::session_revocations sign_out_of(std::int64_t issued_ms) {
   return {{session_issued_at(issued_ms)}, {}, made_at};
 }
 
-TEST(session_revocations, need_level_4_and_survive_a_snapshot) {
-  const auto image_with = [](std::int16_t automatic_level) {
-    return metadata::image_from_snapshot({}, {metadata::cluster_created{"id", automatic_level}}).value();
-  };
-  EXPECT_FALSE(store_revocations(*image_with(3), "User:a", sign_out_of(1), true).reply.outcome.ok());
-  EXPECT_FALSE(store_revocations(*image_with(4), "User:a", sign_out_of(1), false).reply.outcome.ok());
-  const auto stored = store_revocations(*image_with(4), "User:a", sign_out_of(1), true);
+TEST(session_revocations, survive_a_snapshot) {
+  const auto stored = store_revocations(*metadata::image::empty(), "User:a", sign_out_of(1));
   std::vector<metadata::record> snapshot;
   metadata::image_from_snapshot({}, stored.records).value()->for_each_record([&snapshot](metadata::record r) {
     snapshot.push_back(std::move(r));
   });
   const auto image = metadata::image_from_snapshot({}, snapshot).value();
-  EXPECT_TRUE(metadata::has_compact_offsets(*image));
   EXPECT_TRUE(metadata::is_revoked(image->revocations(), "User:a", session_issued_at(1)));
   EXPECT_FALSE(metadata::is_revoked(image->revocations(), "User:a", {timestamp_ms{1}, "other"}));
   EXPECT_FALSE(metadata::is_revoked(image->revocations(), "User:b", session_issued_at(1)));
-  EXPECT_TRUE(store_revocations(*image, "User:a", sign_out_of(1), true).records.empty());
+  EXPECT_TRUE(store_revocations(*image, "User:a", sign_out_of(1)).records.empty());
 }
 
 TEST(session_revocations, are_bounded_without_restoring_a_session_and_expire) {

@@ -68,30 +68,13 @@ class unallocated : public ::testing::Test {
   random_source random_{1};
 };
 
-TEST_F(unallocated, new_cluster_raises_the_level_above_the_threshold) {
+TEST_F(unallocated, allocation_is_deferred_above_the_threshold) {
   c_.config_.lazy_partitions_threshold = 1;
   EXPECT_FALSE(create("first"));
-  EXPECT_FALSE(metadata::has_compact_partitions(c_.image()));
   EXPECT_TRUE(create("second"));
-  EXPECT_TRUE(metadata::has_compact_partitions(c_.image()));
   EXPECT_FALSE(create("__consumer_offsets"));
   c_.config_.lazy_partitions_threshold = -1;
   EXPECT_FALSE(create("third"));
-}
-
-TEST_F(unallocated, upgraded_cluster_waits_for_the_operator) {
-  c_.apply({metadata::cluster_created{"abc"}});
-  EXPECT_FALSE(create("first"));
-  c_.apply({metadata::feature_level_set{std::string(metadata::format_feature), 1}});
-  EXPECT_TRUE(create("second"));
-}
-
-TEST_F(unallocated, new_cluster_waits_for_an_older_broker_even_if_fenced) {
-  auto older = *c_.fence(4).image().find_broker(broker_id{4});
-  std::erase_if(older.features, [](const auto& f) { return f.name == metadata::format_feature; });
-  c_.apply({older});
-  EXPECT_FALSE(create());
-  EXPECT_FALSE(metadata::has_compact_partitions(c_.image()));
 }
 
 TEST_F(unallocated, added_partitions_are_unallocated) {

@@ -118,10 +118,10 @@ TEST_F(walks, nothing_is_done_while_nobody_is_there) {
 }
 
 TEST_F(walks, who_comes_back_leads_some_at_once_and_the_rest_by_the_walk) {
-  c_.topic("t", 1200, replicas({1}));
+  c_.topic("t", 5200, replicas({1}));
   c_.fence(1);
   const auto decided = unfence_broker(c_.image(), c_.config_, broker_id(1), c_.epoch_of(1));
-  EXPECT_EQ(decided.records.size(), 1000U);
+  EXPECT_EQ(decided.records.size(), 5000U);
   c_.apply(decided.records);
   EXPECT_EQ(c_.walk(), (std::vector<std::size_t>{201}));
 }

@@ -126,22 +126,6 @@ TEST_F(link_log_start, a_lower_epoch_without_topic_ids_stops_the_mirror_instead_
   EXPECT_TRUE(state_.take_skips().empty());
 }
 
-TEST_F(link_log_start, a_logged_skip_is_stored_once_the_feature_level_allows_it) {
-  out_of_range(15, 20);
-  state_.on_skip(state_.take_skips().at(0), skip_outcome::logged, now_);
-  state_.store_logged_skips();
-  const auto range = state_.take_skips().at(0);
-  EXPECT_EQ(std::pair(range.first, range.end), std::pair(offset{10}, offset{15}));
-  state_.on_skip(range, skip_outcome::stored, now_);
-  state_.store_logged_skips();
-  EXPECT_FALSE(state_.has_skips());
-  EXPECT_EQ(status().unstored_skips, 0);
-}
-
-TEST(link_log_start_report, is_incomplete_while_skips_cannot_be_stored) {
-  EXPECT_EQ(unknown_skips(metadata::image()).size(), 1U);
-}
-
 TEST_F(link_log_start, without_epoch_validation_a_reconnect_needs_a_tail_check_but_a_short_pause_does_not) {
   state_.set_validates_epochs(source_leader, false);
   mirror_ends_at(10, true);

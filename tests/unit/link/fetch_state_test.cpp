@@ -113,8 +113,7 @@ TEST_F(link_fetching, continues_at_the_sources_log_start_once_the_skip_is_record
   state_.on_skip(state_.take_skips().at(0), skip_outcome::retry, now_);
   const auto range = state_.take_skips().at(0);
   EXPECT_EQ(std::pair(range.first, range.end), std::pair(offset{10}, offset{15}));
-  state_.on_skip(range, skip_outcome::logged, now_);
-  EXPECT_EQ(status().unstored_skips, 5);
+  state_.on_skip(range, skip_outcome::stored, now_);
   // The removed tombstones of a compacted topic concern only records below the new log start offset.
   now_ += std::chrono::hours(48);
   state_.add(key, compacted, now_);

@@ -35,17 +35,15 @@ TEST(link_settings, aws_keys_and_bearer_tokens_never_go_to_a_new_address) {
   auto stored = with_password();
   stored["sasl.mechanism"] = "AWS_MSK_IAM";
   EXPECT_FALSE(parse_settings(stored)) << "the region is missing";
-  for (const auto name : {key::aws_region, key::aws_session_token, key::registry_token, key::registry_client_secret}) {
+  for (const auto name : {key::aws_region, key::aws_session_token, key::registry_token, key::registry_client_secret})
     stored.emplace(name, "made-up");
-    EXPECT_TRUE(is_level_4_security_key(name)) << name;
-  }
   EXPECT_TRUE(parse_settings(stored));
   const metadata::config_map moved{
       {"bootstrap.servers", "b:9092"}, {"schema.registry.url", "http://b"}, {"topics", "orders.*"}};
   EXPECT_EQ(changed_settings(stored, {{"bootstrap.servers", "b:9092"}, {"schema.registry.url", "http://b"}}), moved);
 }
 
-TEST(link_settings, gssapi_requires_its_own_secret_keytab_and_level_4) {
+TEST(link_settings, gssapi_requires_its_own_secret_keytab) {
   auto stored = with_password();
   stored["sasl.mechanism"] = "GSSAPI";
   stored["sasl.kerberos.service.name"] = "kafka";
@@ -55,7 +53,6 @@ TEST(link_settings, gssapi_requires_its_own_secret_keytab_and_level_4) {
   stored["sasl.kerberos.keytab.content"] = "\x05\x02";
   EXPECT_TRUE(parse_settings(stored));
   EXPECT_TRUE(is_secret(key::keytab));
-  EXPECT_TRUE(is_level_4_security_key(key::keytab));
 }
 
 TEST(link_settings, rejects_separators_in_extensions_and_tokens) {

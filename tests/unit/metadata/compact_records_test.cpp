@@ -12,10 +12,7 @@ class compact_partitions : public ::testing::Test {
  protected:
   static constexpr uuid id{1, 1};
 
-  compact_partitions() {
-    builder_.apply(feature_level_set{std::string(format_feature), compact_partitions_level}).value();
-    builder_.apply(topic_created{"t", id}).value();
-  }
+  compact_partitions() { builder_.apply(topic_created{"t", id}).value(); }
   static partition_state led_by(std::int32_t leader, bool is_unallocated = true) {
     partition_state state;
     state.replicas = state.isr = {broker_id{0}, broker_id{1}, broker_id{2}};
@@ -72,13 +69,6 @@ TEST_F(compact_partitions, corrupt_record_changes_nothing) {
     EXPECT_EQ(applied.error().code, errc::corrupt);
     EXPECT_EQ(*builder_.current().find_partition(id, partition_id{0}), led_by(0));
   }
-}
-
-TEST_F(compact_partitions, are_not_written_below_the_feature_level) {
-  std::vector<record> records{partition_created{id, partition_id{0}, led_by(0, false)}};
-  EXPECT_EQ(compact_records(*image::empty(), records), records);
-  records.insert(records.begin(), feature_level_set{std::string(format_feature), compact_partitions_level});
-  EXPECT_STREQ(name_of(compact_records(*image::empty(), records).back()), "partitions_stored");
 }
 
 TEST_F(compact_partitions, pool_releases_unused_states) {

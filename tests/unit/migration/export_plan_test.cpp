@@ -4,7 +4,7 @@
 #include "export/export_checks.hpp"
 #include "export/saved_copy.hpp"
 #include "export_fixture.hpp"
-#include "jackdaw/metadata/compact_records.hpp"
+#include "jackdaw/metadata/format_version.hpp"
 
 namespace jackdaw::migration::exporting {
 namespace {
@@ -106,7 +106,7 @@ TEST(export_plan, a_broker_of_a_dedicated_controller_needs_its_shutdown_record) 
 stored_cluster cluster_with_partial_copies() {
   auto stored = stopped_cluster({10});
   apply_at(stored, 3, 5001,
-           {metadata::feature_level_set{std::string(metadata::format_feature), metadata::compact_offsets_level},
+           {metadata::feature_level_set{std::string(metadata::format_feature), metadata::format_level},
             metadata::broker_changed{b1, broker_epoch{1}, false, true},
             metadata::broker_changed{b3, broker_epoch{1}, false, true}});
   return stored;

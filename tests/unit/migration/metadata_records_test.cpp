@@ -82,14 +82,17 @@ TEST_F(metadata_records, round_trip_keeps_the_cluster) {
   std::vector<metadata::record> kept;
   after.image->for_each_record([&](metadata::record r) { kept.push_back(std::move(r)); });
   before.image->for_each_record([&](const metadata::record& r) {
-    if (const auto* p = std::get_if<metadata::partition_created>(&r)) {
-      const auto& state = *after.image->find_partition(p->topic, p->partition);
-      EXPECT_TRUE(state.replicas == p->state.replicas && state.directories == p->state.directories);
-      EXPECT_GT(state.leader_epoch, p->state.leader_epoch);
-    } else {
-      EXPECT_EQ(std::count(kept.begin(), kept.end(), r), 1) << metadata::name_of(r);
-    }
+    if (std::holds_alternative<metadata::partitions_stored>(r)) return;
+    EXPECT_EQ(std::count(kept.begin(), kept.end(), r), 1) << metadata::name_of(r);
   });
+  for (const auto& [id, topic] : before.image->topics()) {
+    for (std::int32_t p = 0; p < topic->partition_count(); ++p) {
+      const auto& old = topic->partition(partition_id{p});
+      const auto& state = *after.image->find_partition(id, partition_id{p});
+      EXPECT_TRUE(state.replicas == old.replicas && state.directories == old.directories);
+      EXPECT_GT(state.leader_epoch, old.leader_epoch);
+    }
+  }
 }
 
 TEST_F(metadata_records, bootstrap_records_apply_only_before_the_first_start) {
@@ -192,8 +195,7 @@ TEST_F(metadata_records, old_configs_are_kept_and_do_not_prevent_changes) {
 TEST_F(metadata_records, features_keep_kafkas_meaning) {
   feature("metadata.version", 30);
   const auto image = decode_metadata_part(encode_metadata_part(read(pending).value())).value().image;
-  EXPECT_EQ(controller::finalized_level(*image, "metadata.version"), 30);
-  EXPECT_TRUE(controller::serves_transactions(*image));
+  EXPECT_EQ(image->feature_level("metadata.version"), 30);
   EXPECT_EQ(image->import_index(), 103);
 }
 
@@ -207,7 +209,6 @@ TEST_F(metadata_records, broker_with_only_cordoned_directories_stays_cordoned) {
 
 TEST_F(metadata_records, export_fits_the_requested_release) {
   auto records = controller::records_of_new_cluster("cluster", {});
-  records.emplace_back(metadata::feature_level_set{"jackdaw.metadata.version", 2});
   for (const char* key : {"remote.storage.enable", "confluent.key.schema.validation", "preallocate"})
     records.emplace_back(metadata::config_changed{topic_resource, "t", key, "true"});
   const auto image = with_records(imported(), records);

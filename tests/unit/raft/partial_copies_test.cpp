@@ -16,8 +16,7 @@ using testing::node_name;
 struct partial_copies : ::testing::Test {
   using node_list = std::vector<int>;
 
-  explicit partial_copies(bool is_allowed = true) {
-    c.config.allows_partial_copies = is_allowed;
+  partial_copies() {
     for (int i = 1; i <= 7; ++i) restart_as(i, i > 3);
     leader = c.elect();
     c.advance(seconds(2));
@@ -75,18 +74,6 @@ struct partial_copies : ::testing::Test {
   cluster c{3, 1, 4};
   int leader = 0;
 };
-
-struct partial_copies_not_allowed : partial_copies {
-  partial_copies_not_allowed() : partial_copies(false) {}
-};
-
-TEST_F(partial_copies_not_allowed, all_copies_are_full_until_the_leader_allows_them) {
-  replicate("+offsets");
-  for (int i = 1; i <= 7; ++i) expect_full(i);
-  c.raft(leader).allow_partial_copies();
-  c.advance(seconds(1));
-  EXPECT_EQ(partial(), (node_list{6, 7}));
-}
 
 TEST_F(partial_copies, all_observers_but_two_get_reduced_entries) {
   EXPECT_EQ(partial(), (node_list{6, 7}));

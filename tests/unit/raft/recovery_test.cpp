@@ -109,7 +109,6 @@ TEST_F(lost_quorum, returning_voters_that_reach_the_new_leader_elect_no_other) {
 class partial_source : public ::testing::Test {
  protected:
   void SetUp() override {
-    c.node(4).is_broker = true;
     c.config.full_observers = 0;
     for (const int id : {1, 2, 3, 4}) c.restart(id);
     ASSERT_NE(c.elect(), 0);
@@ -120,7 +119,8 @@ class partial_source : public ::testing::Test {
   }
   void run() { c.advance(std::chrono::seconds(5)); }
   void omit_records_and_lose_quorum() {
-    c.raft(c.leader()).allow_partial_copies();
+    c.node(4).is_broker = true;
+    c.restart(4);
     run();
     for (const int id : {1, 2}) c.crash(id);
     run();

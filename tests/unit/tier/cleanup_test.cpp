@@ -185,12 +185,11 @@ TEST_F(remote_cleanup, the_first_page_has_the_newest_claims) {
   EXPECT_NE(find_rival({20, 1}, list_claims(store, root).value()), nullptr);
 }
 
-TEST_F(remote_cleanup, an_inherited_root_with_a_claim_rejects_deletions) {
-  const std::vector<std::string> keys{"old/a", "old/b"};
+TEST_F(remote_cleanup, an_inherited_root_rejects_deletions) {
+  const std::vector<std::string> keys{"new/a", "old/b"};
   for (const auto& key : keys) store.objects[key] = {};
-  EXPECT_TRUE(restricted_store(store, {"new"}, {"old"}).remove(std::span(keys).first(1)));
-  ASSERT_TRUE(store_claim(store, "old", {1, 1}));
-  EXPECT_EQ(restricted_store(store, {"new"}, {"old"}).remove(keys).error().code, errc::fenced);
+  EXPECT_EQ(restricted_store(store, {"new"}).remove(keys).error().code, errc::closed);
+  EXPECT_TRUE(restricted_store(store, {"new"}).remove(std::span(keys).first(1)));
   EXPECT_FALSE(store.objects.contains(keys[0]));
   EXPECT_TRUE(store.objects.contains(keys[1]));
 }

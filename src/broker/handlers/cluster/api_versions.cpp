@@ -68,10 +68,10 @@ void add_features(api_versions_response& answer, const shard_state& shard, std::
     row.max_version = f.max;
   }
   answer.finalized_features_epoch = shard.image->position().index.value();
-  for (const auto& [name, stored_level] : shard.image->features()) {
+  for (const auto& [name, level] : shard.image->features()) {
     auto& row = answer.finalized_features.emplace_back();
     row.name = name;
-    row.min_version_level = row.max_version_level = controller::finalized_level(*shard.image, name);
+    row.min_version_level = row.max_version_level = level;
   }
 }
 

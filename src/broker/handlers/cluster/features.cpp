@@ -3,23 +3,13 @@
 
 #include "handlers/decisions.hpp"
 #include "jackdaw/controller/brokers.hpp"
-#include "jackdaw/metadata/compact_records.hpp"
 #include "jackdaw/protocol/messages/unregister_broker.hpp"
 #include "member/cluster_member.hpp"
 
 namespace jackdaw::broker {
 namespace {
 
-struct feature_change : change<protocol::update_features_request, controller::updated_features> {
-  std::optional<broker_id> older_voter;
-
-  void prepare(shard_state& control_shard) {
-    for (const auto& f : asked.feature_updates) {
-      if (f.feature == metadata::format_feature && f.max_version_level > 0)
-        older_voter = control_shard.metadata->voter_blocking_format(f.max_version_level);
-    }
-  }
-};
+using feature_change = change<protocol::update_features_request, controller::updated_features>;
 using unregister_change = change<protocol::unregister_broker_request, controller::unregistered>;
 
 void answer_features(feature_change& c) {
@@ -51,15 +41,7 @@ void handle_update_features(request_ptr r) {
   run_change(
       std::move(c),
       [](feature_change& it, const metadata::image& image, random_source&) {
-        auto decided = controller::update_features(image, it.asked, it.r->version(), it.config());
-        if (decided.reply.outcome.ok() && it.older_voter) {
-          decided.records.clear();
-          decided.reply.outcome = controller::refuse(
-              protocol::error_code::invalid_update_version,
-              "No feature was changed: controller " + std::to_string(it.older_voter->value()) +
-                  " is offline or does not support jackdaw.metadata.version. Upgrade and start it first.");
-        }
-        return decided;
+        return controller::update_features(image, it.asked, it.r->version(), it.config());
       },
       answer_features);
 }

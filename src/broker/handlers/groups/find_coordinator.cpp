@@ -12,7 +12,6 @@
 #include "handlers/handler_waits.hpp"
 #include "handlers/handlers.hpp"
 #include "handlers/topics/internal_topics.hpp"
-#include "jackdaw/controller/features.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -72,16 +71,11 @@ error_code why_denied(const request& r, std::int8_t kind, std::string_view key) 
 }
 
 // Why no key of this kind has a coordinator; no error if keys may have one.
-found_coordinator verdict_on_kind(std::int8_t kind, std::int16_t version, const metadata::image& image) {
+found_coordinator verdict_on_kind(std::int8_t kind, std::int16_t version) {
   const auto topic = topic_of_kind(kind);
   if (!topic || (topic == state_topic::shares && version < version_shares)) {
     return {error_code::invalid_request,
             "Invalid coordinator key type: expected 0 (group), 1 (transaction) or, since version 6, 2 (share)."};
-  }
-  if (topic == state_topic::transactions && !controller::serves_transactions(image)) {
-    return {error_code::coordinator_not_available,
-            "Transactions are not enabled in this cluster. Upgrade all nodes, then raise the transaction.version "
-            "feature level."};
   }
   return {};
 }
@@ -116,10 +110,9 @@ void fill(Row& row, const found_coordinator& found) {
 }
 
 void answer_find(request& r, const find_coordinator_request& asked) {
-  const auto image = r.home().image;
   const auto* c = r.client();
   if (c == nullptr) return;
-  const auto verdict = verdict_on_kind(asked.key_type, r.version(), *image);
+  const auto verdict = verdict_on_kind(asked.key_type, r.version());
   const auto look_up = [&](std::string_view key) {
     if (const auto why = why_denied(r, asked.key_type, key); why != error_code::none)
       return found_coordinator{why, "Authorization failed."};
@@ -143,7 +136,7 @@ task<> handle_find_coordinator(request_ptr r) {
   find_coordinator_request asked;
   if (!r->decode(asked)) co_return;
   const bool names_any = r->version() < version_many_keys || !asked.coordinator_keys.empty();
-  const auto verdict = verdict_on_kind(asked.key_type, r->version(), *r->home().image);
+  const auto verdict = verdict_on_kind(asked.key_type, r->version());
   const auto may_ask = [&](std::string_view key) { return why_denied(*r, asked.key_type, key) == error_code::none; };
   const bool may_ask_any = r->version() < version_many_keys
                                ? may_ask(asked.key)

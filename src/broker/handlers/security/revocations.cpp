@@ -2,7 +2,6 @@
 #include "delegation_tokens.hpp"
 #include "handlers/decisions.hpp"
 #include "jackdaw/controller/tokens.hpp"
-#include "jackdaw/metadata/compact_records.hpp"
 #include "jackdaw/metadata/session_revocations.hpp"
 #include "jackdaw/protocol/messages/revoke_delegation_tokens.hpp"
 #include "jackdaw/protocol/messages/revoke_sessions.hpp"
@@ -11,14 +10,7 @@ namespace jackdaw::broker {
 namespace {
 
 using token_revocation = change<protocol::revoke_delegation_tokens_request, controller::revoked_tokens>;
-
-struct sign_out_change : change<protocol::revoke_sessions_request, controller::stored_revocations> {
-  bool voters_support_level = false;
-
-  void prepare(shard_state& control_shard) {
-    voters_support_level = !control_shard.metadata->voter_blocking_format(metadata::compact_offsets_level);
-  }
-};
+using sign_out_change = change<protocol::revoke_sessions_request, controller::stored_revocations>;
 
 metadata::session_revocations revocations_in(const protocol::revoke_sessions_request& message) {
   metadata::session_revocations added{{}, timestamp_ms{message.issued_before_ms}, timestamp_ms{message.expires_ms}};
@@ -35,8 +27,7 @@ void handle_revoke_sessions(request_ptr r) {
   run_change(
       std::move(c),
       [](sign_out_change& it, const metadata::image& image, random_source&) {
-        return controller::store_revocations(image, std::string(as_text(it.asked.principal)), revocations_in(it.asked),
-                                             it.voters_support_level);
+        return controller::store_revocations(image, std::string(as_text(it.asked.principal)), revocations_in(it.asked));
       },
       [](sign_out_change& it) {
         protocol::revoke_sessions_response response;

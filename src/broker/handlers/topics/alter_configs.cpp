@@ -18,9 +18,8 @@ namespace jackdaw::broker {
 namespace {
 
 using protocol::error_code;
-using alter_change = format_change<protocol::alter_configs_request, std::vector<controller::altered_resource>>;
-using increment_change =
-    format_change<protocol::incremental_alter_configs_request, std::vector<controller::altered_resource>>;
+using alter_change = change<protocol::alter_configs_request, std::vector<controller::altered_resource>>;
+using increment_change = change<protocol::incremental_alter_configs_request, std::vector<controller::altered_resource>>;
 using requested_resource = protocol::incremental_alter_configs_request::alter_configs_resource;
 using replaced_resource = protocol::alter_configs_request::alter_configs_resource;
 
@@ -272,7 +271,7 @@ void handle_alter_configs(request_ptr r) {
   run_change(
       std::move(c),
       [](alter_change& it, const metadata::image& image, random_source&) {
-        return controller::alter_configs(image, it.asked, it.config(), it.older_voter);
+        return controller::alter_configs(image, it.asked, it.config());
       },
       answer<protocol::alter_configs_response, alter_change>);
 }
@@ -289,7 +288,7 @@ void handle_incremental_alter_configs(request_ptr r) {
   run_change(
       std::move(c),
       [](increment_change& it, const metadata::image& image, random_source&) {
-        return controller::incremental_alter_configs(image, it.asked, it.config(), it.older_voter);
+        return controller::incremental_alter_configs(image, it.asked, it.config());
       },
       answer<protocol::incremental_alter_configs_response, increment_change>);
 }

@@ -15,21 +15,9 @@
 namespace jackdaw::broker {
 namespace {
 
-template <class Request, class Reply, std::int16_t strict_since>
-struct creating_change : mutating_change<Request, Reply, strict_since> {
-  std::int32_t lazy_threshold = -1;
-  std::optional<broker_id> older_voter;
-
-  void prepare(shard_state& control_shard) {
-    mutating_change<Request, Reply, strict_since>::prepare(control_shard);
-    older_voter = control_shard.metadata->voter_blocking_format();
-    if (!older_voter) lazy_threshold = control_shard.config().lazy_partitions_threshold;
-  }
-};
-
-using create_change = creating_change<protocol::create_topics_request, std::vector<controller::created_topic>, 6>;
+using create_change = mutating_change<protocol::create_topics_request, std::vector<controller::created_topic>, 6>;
 using delete_change = mutating_change<protocol::delete_topics_request, std::vector<controller::deleted_topic>, 5>;
-using grow_change = creating_change<protocol::create_partitions_request, std::vector<controller::grown_topic>, 3>;
+using grow_change = mutating_change<protocol::create_partitions_request, std::vector<controller::grown_topic>, 3>;
 
 // All settings of the new topic (KIP-525). As in Kafka, a setting in hours counts as a source here, which it doesn't in
 // DescribeConfigs.
@@ -96,7 +84,8 @@ void add_partitions(request_ptr r) {
   run_change(
       std::move(c),
       [](grow_change& it, const metadata::image& image, random_source& random) {
-        return controller::create_partitions(image, it.asked, random, it.quota(), it.lazy_threshold);
+        return controller::create_partitions(image, it.asked, random, it.quota(),
+                                             it.config().lazy_partitions_threshold);
       },
       [](grow_change& it) { respond_grown(*it.r, it.reply); });
 }
@@ -124,8 +113,7 @@ void handle_create_topics(request_ptr r) {
   run_change(
       std::move(c),
       [](create_change& it, const metadata::image& image, random_source& random) {
-        return controller::create_topics(image, it.asked, it.config(), random, it.quota(), it.lazy_threshold,
-                                         it.older_voter);
+        return controller::create_topics(image, it.asked, it.config(), random, it.quota());
       },
       answer_created);
 }

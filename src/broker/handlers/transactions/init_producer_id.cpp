@@ -3,7 +3,6 @@
 #include "jackdaw/protocol/messages/init_producer_id.hpp"
 
 #include "handlers/ask_coordinator.hpp"
-#include "jackdaw/controller/features.hpp"
 #include "producer_fencing.hpp"
 #include "producer_ids.hpp"
 
@@ -57,8 +56,6 @@ void handle_init_producer_id(request_ptr r) {
   if (!asked.transactional_id && !is_allowed_anywhere(*r, acl_operation::write, resource_type::topic) &&
       !authorize(*r, acl_operation::idempotent_write, resource_type::cluster, metadata::cluster_resource))
     return answer_ids(*r, {error_code::cluster_authorization_failed});
-  if (asked.transactional_id && !controller::serves_transactions(*r->home().image))
-    return answer_ids(*r, {error_code::coordinator_not_available});
   if (r->is_refused()) return answer_ids(*r, {error_code::not_coordinator});
   auto& shard = r->home();
   take_producer_id(shard, [r = std::move(r), asked](std::optional<producer_id> id) mutable {
