@@ -19,6 +19,7 @@ PROGRAM = BIN / 'jackdawd'
 SHARDS = os.environ.get('JACKDAW_SHARDS') or os.environ.get('JACKDAW_DEFAULT_SHARDS')
 
 
+PORTS = range(12_000, 32_000)
 HELD = []   # sockets whose ports are this process's until it ends
 
 
@@ -34,7 +35,7 @@ def free_port(beside=()):
     listen holds each; servers may listen there all the same. Below what the system gives to outgoing connections."""
     pick = random.Random(os.getpid() * 1_000_003 + time.monotonic_ns())
     while True:
-        port, holders = pick.randrange(12_000, 32_000), []
+        port, holders = pick.choice(PORTS), []
         try:
             for distance in (0, *beside):
                 holders.append(socket.socket())
