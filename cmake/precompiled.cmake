@@ -9,7 +9,7 @@ set(JACKDAW_USERS_OF_handler_headers
   "broker_(entry|handlers|metrics|statistics|node|audit|validation|shares|views|tiering|links|features|merged)")
 set(JACKDAW_USERS_OF_partition_headers "sim|broker_partitions")
 set(JACKDAW_USERS_OF_metadata_headers
-  "metadata|tier|link|controller|restore|coordinator|security|migration|broker.*|admin|console|app|cli|sim")
+  "metadata|storage|tier|link|controller|restore|coordinator|security|migration|broker.*|admin|console|app|cli|sim")
 
 # jackdaw_precompiled_library(TARGET NAME LEVEL): for a target of the library jackdaw_NAME that is compiled with -LEVEL.
 # Only in unity builds: compiling each source alone must still detect missing includes.

@@ -20,7 +20,7 @@ jackdaw_test(unit_broker_core SOURCES unit/broker_core/core_test.cpp unit/broker
 target_include_directories(unit_broker_core PRIVATE ${CMAKE_SOURCE_DIR}/src/broker)
 set_target_properties(unit_broker_core PROPERTIES UNITY_BUILD_MODE BATCH)
 
-foreach(module base metrics audit writeback protocol events log raft replica placement schema metadata link tier restore migration registry controller coordinator security broker pacing disk net http object_store admin console app cli)
+foreach(module base metrics audit writeback protocol events log raft replica placement schema metadata storage link tier restore migration registry controller coordinator security broker pacing disk net http object_store admin console app cli)
   file(GLOB sources CONFIGURE_DEPENDS unit/${module}/*.cpp)
   jackdaw_test(unit_${module} SOURCES ${sources} LINKS jackdaw_${module} jackdaw_test_support)
   if(TARGET unit_${module})

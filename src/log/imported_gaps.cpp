@@ -85,7 +85,7 @@ result<std::optional<std::vector<offset_range>>> log_opener::load_imported_gaps(
   const auto text = read_whole(d, log.directory_ + '/' + std::string(imported_gaps_name));
   if (!text && text.error().code != errc::not_found) return text.error();
   auto listed = decode_gaps(text ? as_text(*text) : std::string_view());
-  if (imported || !listed || (listed->boundary != boundary && listed->boundary != offset{0})) return gaps;
+  if (plan.expected.imported || !listed || (listed->boundary != boundary && listed->boundary != offset{0})) return gaps;
   return std::optional(std::move(listed->gaps));
 }
 

@@ -6,6 +6,7 @@
 #include "jackdaw/log/imported_epochs.hpp"
 #include "jackdaw/log/text_lines.hpp"
 #include "log_opener.hpp"
+#include "log_survey.hpp"
 
 namespace jackdaw::log {
 namespace {
@@ -196,17 +197,16 @@ std::string imported_end::encode() const {
   return std::to_string(end.value()) + (is_exact ? " exact\n" : " minimum\n");
 }
 
-result<void> log_opener::load_imported_end() {
-  if (!content.has_imported_end) return {};
-  const auto text = read_whole(d, log.directory_ + '/' + imported_end_name, 128);
+result<imported_end> read_imported_end(disk& d, const std::string& directory) {
+  const auto text = read_whole(d, directory + '/' + imported_end_name, 128);
   if (!text) return text.error();
   text_words words(text_lines(as_text(*text)).next());
   const offset end{words.next_number().value_or(0)};
-  imported = imported_end{end, words.next() == "exact"};
-  return {};
+  return imported_end{end, words.next() == "exact"};
 }
 
 error log_opener::incomplete_import(offset end, const std::string& cause) const {
+  const auto& imported = plan.expected.imported;
   return fail(errc::unsupported,
               "Imported log is incomplete: " + log.directory_ + " would end at offset " + std::to_string(end.value()) +
                   ", but Kafka's log end offset is " + (imported->is_exact ? "" : "at least ") +
@@ -217,6 +217,7 @@ error log_opener::incomplete_import(offset end, const std::string& cause) const 
 
 // The file must not come back after a crash, because replication can truncate the log from now on.
 result<void> log_opener::verify_imported_end(offset end) {
+  const auto& imported = plan.expected.imported;
   if (!imported) return {};
   if (imported->is_exact && end < imported->end) return incomplete_import(end, "records are missing");
   if (content.has_imported_gaps) {  // of an earlier import

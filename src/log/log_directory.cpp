@@ -45,12 +45,6 @@ result<void> sync_ancestor(disk& d, const std::string& path) {
   return !synced && synced.error().code == errc::unsupported ? result<void>{} : synced;
 }
 
-error not_ours(const std::string& path, const char* what, const std::string& has, const std::string& wanted) {
-  return fail(errc::invalid_argument, path + " belongs to " + what + ' ' + has +
-                                          ", but this broker is configured for " + wanted +
-                                          ": use another directory in log.dirs, or correct the configuration");
-}
-
 }  // namespace
 
 std::string directory_name(const topic_partition& tp) { return tp.topic + '-' + std::to_string(tp.partition.value()); }
@@ -182,13 +176,7 @@ result<void> log_directory::load_meta(meta_properties expected, uuid new_directo
   if (content) {
     auto found = meta_properties::decode(as_text(*content));
     if (!found) return fail(errc::corrupt, file + " is corrupt: " + found.error().detail);
-    if (found->cluster_id != expected.cluster_id && !expected.cluster_id.empty()) {
-      return not_ours(path_, "cluster", found->cluster_id, "cluster " + expected.cluster_id);
-    }
-    if (found->node != expected.node) {
-      return not_ours(path_, "node", std::to_string(found->node.value()),
-                      "node " + std::to_string(expected.node.value()));
-    }
+    if (auto is_ours = found->check_owner(path_, expected.cluster_id, expected.node); !is_ours) return is_ours;
     meta_ = std::move(*found);
     const bool is_used_so =
         expected.metadata_directory.is_zero() || meta_.metadata_directory == expected.metadata_directory;

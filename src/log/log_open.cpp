@@ -1,5 +1,5 @@
-// Opening a log: nothing to do for an empty one, a look at the last segment after a clean shutdown, else recovery from
-// the recovery point on.
+// Opening a log: surveys it (log_survey.hpp), decides what it must contain (opening_rules.hpp), and applies that plan,
+// which ends with the replay of the journal.
 #include <algorithm>
 
 #include "compaction/swap_recovery.hpp"
@@ -7,16 +7,20 @@
 #include "jackdaw/log/partition_survey.hpp"
 #include "jackdaw/log/recovered_journal.hpp"
 #include "log_opener.hpp"
+#include "log_survey.hpp"
 #include "segment_recovery.hpp"
 #include "txn_index_check.hpp"
 
 namespace jackdaw::log {
 namespace {
 
-result<bool> is_blank_index(disk& d, const std::string& path) {
-  const auto index = d.open(path, open_mode::read_existing);
-  const auto size = index ? (*index)->size() : index.error();
-  return size ? only_zeros(**index, 0, *size) : size.error();
+result<std::shared_ptr<file>> write_partition_metadata(disk& d, const std::string& directory, const uuid& topic_id) {
+  auto opened = d.open(directory + "/partition.metadata", open_mode::truncate);
+  if (!opened) return opened;
+  const std::string text = encode_partition_metadata(topic_id);
+  const bytes_view parts[] = {as_bytes(text)};
+  if (auto written = (*opened)->write_at(parts, 0); !written) return written.error();
+  return opened;
 }
 
 }  // namespace
@@ -39,12 +43,12 @@ void log_opener::say(const std::string& what) {
   report.detail += what;
 }
 
-partition_log::partition_log(disk& d, open_options& options)
+partition_log::partition_log(disk& d, const open_options& options)
     : disk_(d),
-      directory_(std::move(options.directory)),
+      directory_(options.directory),
       topic_id_(options.topic_id),
       partition_(options.partition),
-      config_(std::move(options.config)),
+      config_(options.config),
       log_start_(options.log_start_offset),
       log_end_(options.log_start_offset),
       recovery_point_(options.log_start_offset) {
@@ -53,138 +57,64 @@ partition_log::partition_log(disk& d, open_options& options)
 
 partition_log::~partition_log() = default;
 
-result<std::unique_ptr<partition_log>> partition_log::open(disk& d, open_options options, recovery_report* report) {
+result<std::unique_ptr<partition_log>> partition_log::open(disk& d, const open_options& options,
+                                                           recovery_report* report) {
   recovery_report unwanted;
   std::unique_ptr<partition_log> log(new partition_log(d, options));
-  log_opener opener{d, options, report ? *report : unwanted, *log, {}};
-  if (auto opened = opener.open(); !opened) return opened.error();
+  if (options.is_placeholder) return log;
+  const auto opened =
+      options.is_new ? log_opener::create(*log) : log_opener::open(*log, options, report ? *report : unwanted);
+  if (!opened) return opened.error();
   return log;
 }
 
-result<void> log_opener::open() {
-  if (options.is_placeholder) return {};
-  if (options.is_new) {
-    // Makes the log's directory, not its parents: a data directory that is gone must not come back empty.
-    if (auto made = d.create_directory(log.directory_); !made) return made;
-    return check_metadata();
-  }
-  auto found = examine_directory(d, log.directory_);
-  if (!found && found.error().code == errc::not_found && !options.must_exist) {
-    options.is_new = true;
-    return open();
-  }
-  if (!found) return found.error();
-  content = std::move(*found);
-  if (auto checked = check_metadata(); !checked) return checked;
-  if (auto taken = take_handed_over(); !taken) return taken;
-  if (auto restored = restore_lost_segments(); !restored) return restored;
-  if (auto loaded = load_imported_end(); !loaded) return loaded;
-  if (auto loaded = load_tiered_marker(); !loaded) return loaded;
-  resume_restore();
-  find_journal_entries();
-  // The broker's clean shutdown doesn't count for this log: its failed sync wasn't repaired before.
-  if (content.has_failed_sync) options.clean_shutdown = false;
-  if (options.clean_shutdown && has_added_segment()) options.clean_shutdown = false;
-  report.synced_end = synced_end();
+// Creates the log's directory, not its parents: a data directory that is gone must not come back empty.
+result<void> log_opener::create(partition_log& log) {
+  if (auto made = log.disk_.create_directory(log.directory_); !made) return made;
+  if (log.topic_id_.is_zero()) return {};
+  log.metadata_synced_ = false;  // the file is synced by create_logs, or with the first flush
+  const auto written = write_partition_metadata(log.disk_, log.directory_, log.topic_id_);
+  return written ? result<void>() : written.error();
+}
+
+result<void> log_opener::open(partition_log& log, const open_options& options, recovery_report& report) {
+  auto content = examine_directory(log.disk_, log.directory_);
+  if (!content && content.error().code == errc::not_found && !options.must_exist) return create(log);
+  if (!content) return content.error();
+  if (auto checked = check_metadata(log, content->has_metadata); !checked) return checked;
+  const auto facts = survey_log(log.disk_, options, std::move(*content));
+  if (!facts) return facts.error();
+  const auto plan = decide_opening(options, *facts);
+  return log_opener{log.disk_, options, facts->content, facts->journal_end, plan, report, log}.apply();
+}
+
+result<void> log_opener::apply() {
+  report.synced_end = plan.synced_end;
+  if (auto updated = update_tiered_marker(); !updated) return updated;
+  auto bases = content.segments;
   if (content.has_removal_checkpoint) {
-    const auto removed = remove_merged_segments(d, log.directory_, content.segments, report.synced_end);
+    const auto removed = remove_merged_segments(d, log.directory_, bases, plan.synced_end);
     if (!removed) return removed.error();
     for (const offset base : *removed)
       say("removed segment " + std::to_string(base.value()) + ", whose offsets are in an earlier segment");
   }
   if (auto loaded = load_epochs(); !loaded) return loaded;
-  if (content.segments.empty()) {
-    if (auto verified = verify_imported_end(offset{0}); !verified) return verified;
-    log.log_start_ = log.log_end_ = log.recovery_point_ = options.log_start_offset;
-    if (content.has_failed_sync) content.leftovers.emplace_back(sync_failed_name);
-    for (const auto& name : content.leftovers) (void)d.remove(log.directory_ + '/' + name);
-    note_loss();
-    truncate_epochs();
-    return {};
-  }
-  if (tiered) log.epochs_ = noted_epochs = tiered->continued_by(noted_epochs);
-  return open_segments();
+  return bases.empty() ? open_empty() : open_segments(bases);
 }
 
-// An index between two segments may be all that is left of a lost one. With an empty log file, that segment is repaired
-// like a truncated one, or removed if an interrupted compaction has merged it into the previous segment.
-result<void> log_opener::restore_lost_segments() {
-  if (content.has_imported_end) return {};  // Kafka's cleaner can leave such an index inside a gap
-  const auto& segments = content.segments;
-  bool is_restored = false;
-  // The first segments that replace_deleted_segments() has left empty are treated as deleted while the log was closed.
-  for (std::size_t i = 0; i + 1 < segments.size() && segments[i + 1] <= synced_end(); ++i) {
-    const auto path = segment_path(log.directory_, segments[i], ".log");
-    if (std::ranges::binary_search(content.indexed, segments[i])) break;
-    if (const auto size = d.file_size(path); !size || *size != 0) break;
-    if (auto removed = d.remove(path); !removed) return removed;
-    is_restored = true;
-  }
-  for (const auto& name : content.indexes) {
-    const offset base = *base_of_file(name);
-    const auto next = std::ranges::lower_bound(segments, base);
-    if (next == segments.begin() || next == segments.end() || *next == base) continue;
-    if (*next <= options.log_start_offset || !(name.ends_with(".timeindex") || name.ends_with(".index"))) continue;
-    const auto is_blank = is_blank_index(d, log.directory_ + '/' + name);
-    if (!is_blank) return is_blank.error();
-    if (*is_blank) continue;
-    if (auto created = d.open(segment_path(log.directory_, base, ".log"), open_mode::truncate); !created)
-      return created.error();
-    is_restored = true;
-  }
-  if (!is_restored) return {};
-  auto found = examine_directory(d, log.directory_);
-  if (!found) return found.error();
-  content = std::move(*found);
+result<void> log_opener::open_empty() {
+  if (auto verified = verify_imported_end(offset{0}); !verified) return verified;
+  log.log_start_ = log.log_end_ = log.recovery_point_ = plan.log_start;
+  for (const auto& name : plan.leftovers) (void)d.remove(log.directory_ + '/' + name);
+  note_loss();
+  truncate_epochs();
   return {};
-}
-
-// An export adds transaction markers to a closed log, in a segment that has no indexes and no snapshot at its end.
-bool log_opener::has_added_segment() const {
-  if (content.segments.empty()) return false;
-  const offset last = content.segments.back();
-  if (!content.snapshots.empty() && content.snapshots.back() > last) return false;
-  if (std::binary_search(content.indexed.begin(), content.indexed.end(), last)) return false;
-  const auto size = d.file_size(segment_path(log.directory_, last, ".log"));
-  return size && *size != 0;
-}
-
-// The checkpoints may be from before the log moved to this data directory, or before it lost segments.
-result<void> log_opener::take_handed_over() {
-  if (!content.has_moved) return {};
-  const auto handed = handed_over::read(d, log.directory_);
-  if (!handed) return handed.error();
-  const handed_over h = handed->value_or(handed_over{});
-  const bool is_known = options.recovery_point >= h.recovery_point && options.log_start_offset >= h.log_start &&
-                        options.cleaned_to >= h.cleaned_to;
-  if (is_known) content.leftovers.emplace_back(handed_over_name);
-  options.recovery_point = std::max(options.recovery_point, h.recovery_point);
-  options.log_start_offset = std::max(options.log_start_offset, h.log_start);
-  options.cleaned_to = std::max(options.cleaned_to, h.cleaned_to);
-  return {};
-}
-
-// Restored segments are synced, so the gap after them is no torn write, whatever the checkpoint says.
-void log_opener::resume_restore() {
-  if (content.restoring_until == no_offset) return;
-  if (content.segments.empty() || content.has_imported_end || content.restoring_until <= options.log_start_offset) {
-    const offset until = std::exchange(content.restoring_until, no_offset);
-    content.leftovers.push_back(segment_path("", until, restoring_suffix).substr(1));
-  }
-  options.recovery_point = std::max(options.recovery_point, content.restoring_until);
-}
-
-void log_opener::find_journal_entries() {
-  if (content.journal == journal_id{}) return;
-  if (options.journal != nullptr) journal_end = options.journal->end_of(content.journal);
-  if (journal_end != no_offset) options.clean_shutdown = false;
-  if (content.segments.empty()) content.leftovers.push_back(journal_id_file_name(std::exchange(content.journal, {})));
 }
 
 result<void> log_opener::resume_journal() {
   auto& s = state();
-  if (content.journal == journal_id{}) return {};
-  s.journal.id = content.journal;
+  if (plan.journal == journal_id{}) return {};
+  s.journal.id = plan.journal;
   s.journal.barrier = s.sequence;
   if (journal_end > log.log_end_) {
     const offset from = log.log_end_;
@@ -194,47 +124,35 @@ result<void> log_opener::resume_journal() {
           " from the journal");
     return replayed;
   }
-  if (!options.clean_shutdown) return {};
+  if (!was_clean()) return {};
   s.journal.next = s.end_mark();
   s.journal.durable_end = log.log_end_;
   return {};
 }
 
-result<void> log_opener::load_tiered_marker() {
-  const bool is_expected =
-      options.has_remote_records && !content.segments.empty() && content.segments.front() > options.log_start_offset;
-  if (!content.has_tiered_marker && !is_expected) return {};
-  auto marker = tiered_marker::read(d, log.directory_);
-  if (!marker && content.has_tiered_marker && marker.error().code != errc::corrupt) return marker.error();
-  if (!marker) {
-    // A log start offset that is too low is raised by the metadata. One that is too high would hide remote records.
-    say("the file `tiered` was missing or corrupt");
-    marker = tiered_marker{.generation = log.config_->remote_storage_enable ? log.config_->remote_generation : -1};
-    if (log.config_->remote_storage_enable) static_cast<void>(marker->write(d, log.directory_));
-  }
-  options.log_start_offset = std::max(options.log_start_offset, marker->log_start);
-  if (content.segments.empty()) return tiered_marker::remove(d, log.directory_);
-  tiered = std::move(*marker);
+result<void> log_opener::update_tiered_marker() {
+  if (plan.is_tiered_marker_lost) say("the file `tiered` was missing or corrupt");
+  if (!plan.tiered) return content.has_tiered_marker ? tiered_marker::remove(d, log.directory_) : result<void>();
+  if (plan.is_tiered_marker_lost && log.config_->remote_storage_enable)
+    static_cast<void>(plan.tiered->write(d, log.directory_));
   return {};
 }
 
 void log_opener::set_start_offsets() {
   const offset first = state().segments.front().base();
-  if (tiered) state().marked_generation = tiered->generation;
+  if (plan.tiered) state().marked_generation = plan.tiered->generation;
   const bool has_remote_records = state().marked_generation >= log.config_->remote_generation;
   // Kafka's checkpoint omits the first segment's base, and the end of tiering deletes the remote records.
-  const bool may_be_lost = options.may_have_copies && !content.has_imported_end && !tiered;
-  const bool keeps_start = has_remote_records || (may_be_lost && first > options.log_start_offset);
+  const bool may_be_lost = options.may_have_copies && !content.has_imported_end && !plan.tiered;
+  const bool keeps_start = has_remote_records || (may_be_lost && first > plan.log_start);
   log.remote_until_ = keeps_start ? first : offset{0};
-  log.log_start_ = keeps_start ? options.log_start_offset : std::max(options.log_start_offset, first);
+  log.log_start_ = keeps_start ? plan.log_start : std::max(plan.log_start, first);
 }
 
-// partition.metadata says which topic the directory belongs to; it is written if the directory is new, or if a crash
-// took the file.
-result<void> log_opener::check_metadata() {
-  const std::string path = log.directory_ + "/partition.metadata";
-  if (content.has_metadata) {
-    auto bytes = read_whole(d, path, 4096);
+// partition.metadata says which topic the directory belongs to. It is written again if a crash took the file.
+result<void> log_opener::check_metadata(partition_log& log, bool has_file) {
+  if (has_file) {
+    auto bytes = read_whole(log.disk_, log.directory_ + "/partition.metadata", 4096);
     if (!bytes) return bytes.error();
     if (auto id = decode_partition_metadata(as_text(*bytes))) {
       if (log.topic_id_.is_zero()) log.topic_id_ = *id;
@@ -244,15 +162,10 @@ result<void> log_opener::check_metadata() {
     }
   }
   if (log.topic_id_.is_zero()) return {};
-  auto opened = d.open(path, open_mode::truncate);
-  if (!opened) return opened.error();
-  const std::string text = encode_partition_metadata(log.topic_id_);
-  const bytes_view parts[] = {as_bytes(text)};
-  if (auto written = (*opened)->write_at(parts, 0); !written) return written;
-  log.metadata_synced_ = !options.is_new;
-  if (options.is_new) return {};  // the file is synced by create_logs, or with the first flush
-  if (auto synced = (*opened)->sync(); !synced) return synced;
-  return d.sync_directory(log.directory_);
+  const auto written = write_partition_metadata(log.disk_, log.directory_, log.topic_id_);
+  if (!written) return written.error();
+  if (auto synced = (*written)->sync(); !synced) return synced;
+  return log.disk_.sync_directory(log.directory_);
 }
 
 result<void> log_opener::load_epochs() {
@@ -309,7 +222,7 @@ result<void> log_opener::load_arrivals() {
     s.arrivals = s.arrivals.with_entry(offset{0}, s.last().end(), options.now, offset{0});
     static_cast<void>(s.arrivals.write(d, log.directory_));
   }
-  if (!options.clean_shutdown) s.arrivals_changed = ++s.sequence;
+  if (!was_clean()) s.arrivals_changed = ++s.sequence;
   return {};
 }
 
@@ -318,7 +231,7 @@ result<void> log_opener::load_arrivals() {
 result<void> log_opener::expect_no_gaps() {
   const auto closed = std::span(state().segments).first(state().segments.size() - 1);
   for (segment& s : closed) {
-    if (s.end() <= content.restoring_until) s.expect_no_gap();
+    if (s.end() <= plan.restoring_until) s.expect_no_gap();
   }
   if (!options.keeps_corrupt_batches || closed.empty()) return {};
   const auto boundary = find_import_boundary(d, log.directory_, log.topic_id());
@@ -326,26 +239,23 @@ result<void> log_opener::expect_no_gaps() {
   if (!gaps) return gaps.error();
   if (!*gaps) unlisted_until = *boundary;
   for (segment& s : closed) {
-    if (s.end() <= std::max(unlisted_until, options.may_have_copies ? offset{0} : options.cleaned_to)) continue;
+    if (s.end() <= std::max(unlisted_until, options.may_have_copies ? offset{0} : plan.cleaned_to)) continue;
     if (!*gaps || !has_only_imported_gap(s, **gaps)) s.expect_no_gap();
   }
   return {};
 }
 
-result<void> log_opener::find_segments() {
+result<void> log_opener::find_segments(std::span<const offset> bases) {
   log.state_ = std::make_unique<partition_log::state>();
   auto& s = state();
-  if (content.recovery_limit) {
-    s.limited_until = options.recovery_point;
-    options.recovery_point = std::min(options.recovery_point, *content.recovery_limit);
-  }
+  if (content.recovery_limit) s.limited_until = plan.recovery_point;
   s.snapshots = content.snapshots;
-  s.cleaned_to = options.cleaned_to;
+  s.cleaned_to = plan.cleaned_to;
   s.names_changed();
-  if (!options.clean_shutdown) drop_unsafe_snapshots();
+  if (!was_clean()) drop_unsafe_snapshots();
   if (!s.snapshots.empty()) s.found_until = s.snapshots.back();
-  s.parent_changed = options.clean_shutdown ? 0 : s.sequence;
-  for (const auto& name : content.leftovers) {
+  s.parent_changed = was_clean() ? 0 : s.sequence;
+  for (const auto& name : plan.leftovers) {
     const std::string path = log.directory_ + '/' + name;
     if (name.ends_with(".deleted")) {
       s.doomed.push_back({path, path, options.now});
@@ -353,16 +263,16 @@ result<void> log_opener::find_segments() {
       return removed;  // a new segment may take the name, and must not find an old index there
     }
   }
-  s.restoring_until = content.restoring_until;
+  s.restoring_until = plan.restoring_until;
   s.may_have_copies = options.may_have_copies;
-  for (std::size_t i = 0; i < content.segments.size(); ++i) {
-    const offset base = content.segments[i];
+  for (std::size_t i = 0; i < bases.size(); ++i) {
+    const offset base = bases[i];
     auto size = d.file_size(segment_path(log.directory_, base, ".log"));
     if (!size) return size.error();
     if (*size > UINT32_MAX) return fail(errc::corrupt, segment_path(log.directory_, base, ".log") + " exceeds 4 GiB");
-    const bool is_last = i + 1 == content.segments.size();
+    const bool is_last = i + 1 == bases.size();
     s.segments.emplace_back(base, options.now);
-    s.segments.back().set_found(is_last ? base : content.segments[i + 1], *size);
+    s.segments.back().set_found(is_last ? base : bases[i + 1], *size);
     if (std::binary_search(content.txn_indexes.begin(), content.txn_indexes.end(), base)) {
       s.segments.back().set_has_txn_index();
     }
@@ -370,9 +280,9 @@ result<void> log_opener::find_segments() {
   return expect_no_gaps();
 }
 
-result<void> log_opener::open_segments() {
-  if (auto found = find_segments(); !found) return found;
-  if (options.clean_shutdown) options.recovery_point = offset{INT64_MAX};
+result<void> log_opener::open_segments(std::span<const offset> bases) {
+  if (plan.tiered) log.epochs_ = noted_epochs = plan.tiered->continued_by(noted_epochs);
+  if (auto found = find_segments(bases); !found) return found;
   if (auto recovered = recover_segments(); !recovered) return recovered;
   if (auto verified = verify_imported_end(state().last().end()); !verified) return verified;
   if (unlisted_until != offset{0}) store_imported_gaps();
@@ -380,10 +290,8 @@ result<void> log_opener::open_segments() {
 }
 
 result<void> log_opener::recover_segments() {
-  const expected_log expected{options.recovery_point, options.clean_shutdown, log.config_->cleanup_compact,
-                              options.keeps_corrupt_batches && !imported, imported};
   for (std::size_t i = 0; i < state().segments.size(); ++i) {
-    if (auto recovered = segment_recovery(*this, i, expected).run(); !recovered) return recovered;
+    if (auto recovered = segment_recovery(*this, i, plan.expected).run(); !recovered) return recovered;
   }
   return {};
 }
@@ -393,8 +301,8 @@ result<void> log_opener::recover_segments() {
 // their producers. In a tiered log it always stays, because it was synced before those records were deleted.
 void log_opener::drop_unsafe_snapshots() {
   auto& snapshots = state().snapshots;
-  const offset first = content.recovery_limit && !tiered ? offset{0} : content.segments.front();
-  while (!snapshots.empty() && snapshots.back() > std::max(options.recovery_point, first)) {
+  const offset first = content.recovery_limit && !plan.tiered ? offset{0} : content.segments.front();
+  while (!snapshots.empty() && snapshots.back() > std::max(plan.synced_end, first)) {
     (void)d.remove(segment_path(log.directory_, snapshots.back(), ".snapshot"));
     snapshots.pop_back();
   }
@@ -415,8 +323,8 @@ result<void> log_opener::finish_opening() {
   }
   s.tail.restart(log.log_end_ - s.last().base());
   if (truncate_epochs()) s.epochs_changed = ++s.sequence;
-  if (!options.clean_shutdown) s.epochs_changed = ++s.sequence;
-  log.recovery_point_ = std::min(options.recovery_point, log.log_end_);
+  if (!was_clean()) s.epochs_changed = ++s.sequence;
+  log.recovery_point_ = std::min(plan.expected.complete_below, log.log_end_);
   if (auto loaded = log.reload_producers(options.now, log.recovery_point_); !loaded) return loaded;
   if (auto resumed = resume_journal(); !resumed) return resumed;
   if (auto loaded = load_arrivals(); !loaded) return loaded;
@@ -428,11 +336,11 @@ result<void> log_opener::finish_opening() {
   expect_lost_txn_indexes(s.segments, s.producers.transactions_end());
   log.drop_snapshots_below(s.segments.front().base());
   log.epochs_.truncate_from_start(log.log_start_);
-  s.producers.synced_to(options.clean_shutdown ? log.log_end_ : log.recovery_point_);
-  s.wants_flush = !s.unsynced_aborts.empty() || (!options.clean_shutdown && log.recovery_point_ < log.log_end_);
+  s.producers.synced_to(was_clean() ? log.log_end_ : log.recovery_point_);
+  s.wants_flush = !s.unsynced_aborts.empty() || (!was_clean() && log.recovery_point_ < log.log_end_);
   if (s.gap && std::ranges::count(report.corrupt_batches, s.gap->skipped.first) == 0)
     report.corrupt_batches.push_back(s.gap->skipped.first);
-  if (options.clean_shutdown) {
+  if (was_clean()) {
     if (!s.wants_flush) s.synced = s.sequence;
     if (!report.notable() && !s.last().has_unwritten_entries()) s.clean_end = log.log_end_;
     log.recovery_point_ = log.log_end_;

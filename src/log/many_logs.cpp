@@ -38,10 +38,9 @@ std::vector<result<std::unique_ptr<partition_log>>> create_logs(disk& d, std::ve
   for (std::size_t i = 0; i < wanted.size(); ++i) made.emplace_back(fail(errc::closed, "not created yet"));
   d.do_together(wanted.size(), [&](std::size_t i) {
     wanted[i].is_new = true;
-    const std::string directory = wanted[i].directory;
-    made[i] = partition_log::open(d, std::move(wanted[i]));
+    made[i] = partition_log::open(d, wanted[i]);
     if (!made[i]) return;
-    if (auto synced = sync_new(d, directory); !synced) made[i] = synced.error();
+    if (auto synced = sync_new(d, wanted[i].directory); !synced) made[i] = synced.error();
   });
   std::set<std::string> parents;
   for (const auto& log : made) {

@@ -35,4 +35,18 @@ result<meta_properties> meta_properties::decode(std::string_view text) {
   return out;
 }
 
+result<void> meta_properties::check_owner(const std::string& path, const std::string& expected_cluster,
+                                          broker_id expected_node) const {
+  const auto foreign = [&path](const std::string& kind, const std::string& found, const std::string& expected) {
+    return fail(errc::invalid_argument, path + " belongs to " + kind + found + ", but this broker is configured for " +
+                                            kind + expected +
+                                            ": use another directory in log.dirs, or correct the configuration");
+  };
+  if (cluster_id != expected_cluster && !expected_cluster.empty())
+    return foreign("cluster ", cluster_id, expected_cluster);
+  if (node != expected_node)
+    return foreign("node ", std::to_string(node.value()), std::to_string(expected_node.value()));
+  return {};
+}
+
 }  // namespace jackdaw::log

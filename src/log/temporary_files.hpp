@@ -18,11 +18,10 @@ inline bool is_own_temporary_file(std::string_view name) {
                                       "initial-controllers",
                                       "initial-users",
                                       "tls-restrictions",
-                                      "write-check",
-                                      "registered-broker"};
+                                      "write-check"};
   if (!name.ends_with(".tmp")) return false;
   name = name.substr(0, name.rfind(name.ends_with("-checkpoint-topics.tmp") ? '-' : '.'));
-  return name.starts_with("replicas-in-") || std::ranges::count(own, name) > 0;
+  return std::ranges::count(own, name) > 0;
 }
 
 }  // namespace jackdaw::log

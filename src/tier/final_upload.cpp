@@ -215,7 +215,7 @@ result<void> final_upload::open_log(const context& with) {
   options.journal = with.journal;
   options.must_exist = true;
   options.keeps_corrupt_batches = true;  // a truncation would make a short upload look complete
-  auto opened = log::partition_log::open(disk_, std::move(options));
+  auto opened = log::partition_log::open(disk_, options);
   if (!opened) return opened.error();
   local_ = std::move(*opened);
   return {};

@@ -8,7 +8,6 @@
 #include <variant>
 #include <vector>
 
-#include "context/known_directories.hpp"
 #include "files_of_logs.hpp"
 #include "jackdaw/controller/brokers.hpp"
 #include "jackdaw/controller/partitions.hpp"
@@ -17,6 +16,7 @@
 #include "jackdaw/metadata/replica_places.hpp"
 #include "jackdaw/protocol/record_batch.hpp"
 #include "plants.hpp"
+#include "storage/directory_list.hpp"
 #include "wrapped_symbols.hpp"
 
 namespace jackdaw::sim {
@@ -159,9 +159,9 @@ class forgotten_directories final : public mistake {
   void before_start(testing::sim_disk& disk) override {
     for (const auto& at : all_directories(disk)) {
       const auto own = identity_of(disk, at);
-      const auto known = broker::load_known_directories(disk, at);
-      if (!own || !known) continue;
-      for (const auto& d : known->all) {
+      const auto known = storage::read_directory_list(disk, at);
+      if (!own || !known || !*known) continue;
+      for (const auto& d : (*known)->entries) {
         if (!identity_of(disk, d.path)) identify(disk, d.path, {own->cluster_id, own->node, d.id});
       }
     }

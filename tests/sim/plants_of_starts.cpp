@@ -9,9 +9,9 @@
 #include <utility>
 
 #include "files_of_logs.hpp"
-#include "jackdaw/broker/storage.hpp"
 #include "jackdaw/log/offset_checkpoint.hpp"
 #include "jackdaw/metadata/image.hpp"
+#include "jackdaw/storage/data_directories.hpp"
 #include "plants.hpp"
 #include "wrapped_symbols.hpp"
 
@@ -19,7 +19,7 @@ namespace jackdaw::sim {
 namespace {
 
 using deleted_topics = std::set<metadata::topic_name_and_id>;
-using reconciliation = broker::storage::reconciliation;
+using reconciliation = storage::reconciliation;
 
 // Of the one run that there is at a time in a process.
 bool is_state_old = false;
@@ -27,13 +27,15 @@ std::map<broker_id, metadata::image> last_states;
 
 }  // namespace
 
-reconciliation true_reconcile(broker::storage* found, const metadata::image& image, const deleted_topics& deleted,
-                              broker_id self, timestamp_ms now, uuid unique) asm("__real_" JACKDAW_RECONCILE);
-reconciliation seen_reconcile(broker::storage* found, const metadata::image& image, const deleted_topics& deleted,
-                              broker_id self, timestamp_ms now, uuid unique) asm("__wrap_" JACKDAW_RECONCILE);
+reconciliation true_reconcile(storage::data_directories* found, const metadata::image& image,
+                              const deleted_topics& deleted, broker_id self, timestamp_ms now,
+                              uuid unique) asm("__real_" JACKDAW_RECONCILE);
+reconciliation seen_reconcile(storage::data_directories* found, const metadata::image& image,
+                              const deleted_topics& deleted, broker_id self, timestamp_ms now,
+                              uuid unique) asm("__wrap_" JACKDAW_RECONCILE);
 
-reconciliation seen_reconcile(broker::storage* found, const metadata::image& image, const deleted_topics& deleted,
-                              broker_id self, timestamp_ms now, uuid unique) {
+reconciliation seen_reconcile(storage::data_directories* found, const metadata::image& image,
+                              const deleted_topics& deleted, broker_id self, timestamp_ms now, uuid unique) {
   if (!is_state_old) return true_reconcile(found, image, deleted, self, now, unique);
   const auto last = last_states.find(self);
   auto out = true_reconcile(found, last == last_states.end() ? image : last->second, deleted, self, now, unique);

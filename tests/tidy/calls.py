@@ -5,7 +5,7 @@ import cpp
 from tree import module_of
 
 CORES = {'base', 'metrics', 'protocol', 'log', 'raft', 'replica', 'placement', 'metadata', 'controller', 'coordinator', 'security',
-         'tier', 'restore', 'migration', 'writeback', 'broker'}
+         'storage', 'tier', 'restore', 'migration', 'writeback', 'broker'}
 
 IN_CORES = [
     (r'\b(system|steady|high_resolution|file|utc|tai)_clock\b', 'reads a clock: time is handed in'),

@@ -15,9 +15,9 @@
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/base/unique_function.hpp"
 #include "jackdaw/broker/logger_control.hpp"
-#include "jackdaw/broker/storage.hpp"
 #include "jackdaw/security/login_policy.hpp"
 #include "jackdaw/security/rate.hpp"
+#include "jackdaw/storage/data_directories.hpp"
 
 namespace jackdaw::audit {
 class sink;
@@ -59,7 +59,7 @@ struct server_info {
   std::string commit;
   uuid incarnation;  // drawn at each start
   std::uint32_t shard_count = 1;
-  std::shared_ptr<broker::storage> storage;
+  std::shared_ptr<storage::data_directories> storage;
   std::shared_ptr<node_pools> pools;
   std::shared_ptr<metadata_feed> feed;
   std::shared_ptr<shard_monitor> monitor;

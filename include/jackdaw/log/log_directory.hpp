@@ -44,6 +44,9 @@ struct meta_properties {
 
   std::string encode() const;
   static result<meta_properties> decode(std::string_view text);
+  // errc::invalid_argument if the directory at `path` belongs to another cluster or node. An empty ID accepts any
+  // cluster.
+  result<void> check_owner(const std::string& path, const std::string& expected_cluster, broker_id expected_node) const;
 };
 
 struct found_partition {

@@ -74,7 +74,8 @@ class partition_log {
  public:
   // errc::io, errc::no_space; errc::invalid_argument if the directory belongs to another topic id. Touches nothing but
   // its directory: many may be opened at once on worker threads, then handed to their shards.
-  static result<std::unique_ptr<partition_log>> open(disk& d, open_options options, recovery_report* report = nullptr);
+  static result<std::unique_ptr<partition_log>> open(disk& d, const open_options& options,
+                                                     recovery_report* report = nullptr);
   // Closing is close(); without it the files are as after a kill.
   ~partition_log();
   partition_log(const partition_log&) = delete;
@@ -223,7 +224,7 @@ class partition_log {
   friend struct log_upkeep;  // compaction.hpp
   friend std::vector<result<std::unique_ptr<partition_log>>> create_logs(disk& d, std::vector<open_options> wanted);
 
-  partition_log(disk& d, open_options& options);
+  partition_log(disk& d, const open_options& options);
 
   // Appending.
   void store(const valid_batches& valid, const append_options& options, append_scratch& scratch, append_outcome& out);

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "jackdaw/log/log_directory.hpp"
+#include "jackdaw/storage/deleted_log_names.hpp"
 #include "jackdaw/tier/final_upload.hpp"
 
 namespace jackdaw::broker {
@@ -22,11 +23,7 @@ bool keeps_deleted_logs(const shard_context& shard, const metadata::image& image
 // The rest blocks on the disk.
 result<void> mark_deleted_log(log::disk& d, const std::string& path, const tier::deleted_log& deleted);
 void unmark_deleted_log(log::disk& d, const std::string& path);
-bool is_marked_deleted_log(log::disk& d, const std::string& path);
 result<tier::deleted_log> read_deleted_log(log::disk& d, const std::string& path);
-// An unused path for a marked log.
-std::string deleted_log_path(log::disk& d, const std::string& log_directory, const log::topic_partition& name,
-                             timestamp_ms now);
 result<std::vector<std::string>> list_deleted_logs(log::disk& d, const std::string& log_directory);
 
 }  // namespace jackdaw::broker

@@ -53,7 +53,7 @@ class shard_context {
   shard_id id() const noexcept { return options.id; }
   const server_info& server() const noexcept { return *options.server; }
   const broker_config& config() const noexcept { return options.server->config; }
-  broker::storage& storage() const noexcept { return *options.server->storage; }
+  storage::data_directories& storage() const noexcept { return *options.server->storage; }
   node_pools& pools() const noexcept { return *options.server->pools; }
   log::disk& disk() const noexcept { return options.server->storage->disk(); }
   broker_id node_id() const noexcept { return config().node_id; }

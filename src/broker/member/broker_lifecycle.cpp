@@ -93,9 +93,9 @@ registration_request broker_lifecycle::registration() const {
   r.cluster_id = shard_.server().cluster_id;
   r.registration.id = shard_.node_id();
   r.registration.incarnation = shard_.server().incarnation;
-  r.registration.previous_epoch = shard_.storage().kept_epoch().value_or(broker_epoch{});
-  r.registration.kept_epoch = shard_.storage().kept_epoch_of_present().value_or(broker_epoch{});
-  r.registration.noted_epoch = shard_.storage().noted_epoch();
+  r.registration.previous_epoch = shard_.storage().epochs().previous.value_or(broker_epoch{});
+  r.registration.kept_epoch = shard_.storage().epochs().clean_shutdown.value_or(broker_epoch{});
+  r.registration.noted_epoch = shard_.storage().epochs().last_registration;
   r.registration.directories = shard_.storage().usable_directories();
   for (const auto& l : shard_.server().advertised_listeners) {
     r.registration.endpoints.push_back({l.name, l.host, l.port, static_cast<std::int16_t>(l.security)});
@@ -151,7 +151,7 @@ void broker_lifecycle::image_published(const metadata::image& image) {
   JD_ASSERT(!epoch_ || self->epoch >= *epoch_, self->epoch.value(), epoch_->value());
   const bool is_new = epoch_ != self->epoch;
   epoch_ = self->epoch;
-  if (is_new) tasks_.spawn(note_registered(*epoch_));
+  if (is_new) tasks_.spawn(record_registration(*epoch_));
   if (self->fenced) {
     if (std::exchange(state_, state::joining) == state::serving) {
       shard_.log(log_level::warning, "This broker was fenced; requesting to be unfenced");
@@ -200,10 +200,10 @@ void broker_lifecycle::compare_settings(const metadata::image& image) const {
   }
 }
 
-task<> broker_lifecycle::note_registered(broker_epoch epoch) {
+task<> broker_lifecycle::record_registration(broker_epoch epoch) {
   const auto directories = shard_.server().storage;
   const bool is_noted =
-      co_await on_worker(shard_, work_class::bulk, [&] { return directories->note_registered(epoch); });
+      co_await on_worker(shard_, work_class::bulk, [&] { return directories->record_registration(epoch); });
   if (!is_noted) co_return;
   noted_ = epoch;
   completed_at_ = broker_id{};

@@ -71,7 +71,7 @@ class broker_lifecycle {
   registration_request registration() const;
   void complete_registration();
   void update_registration();
-  task<> note_registered(broker_epoch epoch);
+  task<> record_registration(broker_epoch epoch);
   void register_again();
   void compare_settings(const metadata::image& image) const;
 

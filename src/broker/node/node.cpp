@@ -8,8 +8,8 @@
 #include "entry/shard_state.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/random.hpp"
-#include "jackdaw/broker/storage.hpp"
 #include "jackdaw/controller/safe_shutdown.hpp"
+#include "jackdaw/storage/data_directories.hpp"
 #include "jackdaw/tier/object_store.hpp"
 #include "metadata_feed.hpp"
 #include "metrics/node_metrics.hpp"
@@ -20,7 +20,7 @@ namespace jackdaw::broker {
 result<std::unique_ptr<node>> node::open(node_options options, log::disk& d, node_host& host) {
   JD_ASSERT(options.shard_count > 0);
   random_source random(options.random_seed);
-  auto storage = broker::storage::open(d, options.config, random);
+  auto storage = storage::data_directories::open(d, options.config, random);
   if (!storage) return storage.error();
   auto info = std::make_shared<server_info>();
   info->cluster_id = (*storage)->cluster_id();

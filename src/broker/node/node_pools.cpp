@@ -8,9 +8,9 @@
 #include "features.hpp"
 #include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/broker/shard_options.hpp"
-#include "jackdaw/broker/storage.hpp"
 #include "jackdaw/broker/sync_workers.hpp"
 #include "jackdaw/security/login_history.hpp"
+#include "jackdaw/storage/data_directories.hpp"
 
 namespace jackdaw::broker {
 namespace {

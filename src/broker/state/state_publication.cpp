@@ -10,13 +10,15 @@
 namespace jackdaw::broker {
 namespace {
 
-// storage::reconcile() keeps a marked log. Returns the failures.
-std::vector<std::string> mark_found_logs(const storage& found, const std::vector<tier::deleted_log>& logs) {
+// data_directories::reconcile() keeps a marked log. Returns the failures.
+std::vector<std::string> mark_found_logs(const storage::data_directories& found,
+                                         const std::vector<tier::deleted_log>& logs) {
   std::vector<std::string> failures;
   for (const auto& deleted : logs) {
     const log::topic_partition name{deleted.topic.name, deleted.partition};
     const auto path = found.directory_path(found.find(name)->directory) + '/' + log::directory_name(name);
-    if (log::topic_id_of(found.disk(), path) != deleted.topic.id || is_marked_deleted_log(found.disk(), path)) continue;
+    if (log::topic_id_of(found.disk(), path) != deleted.topic.id || storage::is_marked_deleted_log(found.disk(), path))
+      continue;
     if (const auto marked = mark_deleted_log(found.disk(), path, deleted); !marked) {
       failures.push_back(fmt::format("Deleted topic's log removed without its final upload (partition={}): {}",
                                      log::directory_name(name), to_string(marked.error())));
@@ -66,7 +68,7 @@ task<> state_publication::compare_logs(cluster_state* state, metadata::image_ptr
 
 void state_publication::log_outcome(const storage::reconciliation& outcome) const {
   for (const auto& o : outcome.set_aside)
-    shard_.log(log_level::warning, sentence_of_orphan(o.from, o.to, o.size_bytes));
+    shard_.log(log_level::warning, storage::sentence_of_orphan(o.from, o.to, o.size_bytes));
   for (const auto& o : outcome.came_back)
     shard_.log(log_level::warning,
                fmt::format("Orphaned log restored: its partition is in the cluster metadata again (from={} to={})",

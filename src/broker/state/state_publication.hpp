@@ -1,6 +1,6 @@
 // The way of committed changes to the shards. Answers to clients about the cluster follow each change. The logs on the
 // disks follow only from the change on that lets this very process serve: earlier ones were about the process before
-// it. Before that change goes out, the logs that were found are compared with the state (storage::reconcile).
+// it. Before that change goes out, the logs that were found are compared with the state (reconcile()).
 #pragma once
 
 #include <utility>
@@ -8,7 +8,7 @@
 
 #include "cluster_state.hpp"
 #include "context/shard_context.hpp"
-#include "jackdaw/broker/storage.hpp"
+#include "jackdaw/storage/data_directories.hpp"
 #include "jackdaw/tier/final_upload.hpp"
 
 namespace jackdaw::broker {

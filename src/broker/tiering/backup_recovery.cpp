@@ -7,8 +7,8 @@
 
 #include "backup_leaders.hpp"
 #include "backup_wait.hpp"
-#include "jackdaw/broker/storage.hpp"
 #include "jackdaw/log/removals.hpp"
+#include "jackdaw/storage/data_directories.hpp"
 #include "restored_tails.hpp"
 #include "store_slots.hpp"
 #include "tiering_pools.hpp"

@@ -1,5 +1,5 @@
 // Logs that were there at start: opened by workers, for those who ask and for the check after a kill.
-#include "partitions/storage/log_opening.hpp"
+#include "partitions/storage/opening_queue.hpp"
 
 #include "broker_fixture.hpp"
 #include "jackdaw/protocol/messages/describe_log_dirs.hpp"

@@ -4,12 +4,9 @@
 #include <fmt/ranges.h>
 #include <zlib.h>
 
-#include <cstdlib>
-#include <fstream>
-
 #include "jackdaw/base/crc32c.hpp"
 #include "jackdaw/log/partition_survey.hpp"
-#include "support/source_path.hpp"
+#include "support/golden_table.hpp"
 #include "tiered_fixture.hpp"
 
 namespace jackdaw::log {
@@ -186,16 +183,7 @@ std::vector<std::string> recovery_rows(int seeds) {
 }
 
 TEST(recovery_table, lists_the_outcome_of_each_fault) {
-  const auto path = testing::source_path("tests/unit/log/recovery_table.txt");
-  const auto rows = recovery_rows(3);
-  if (std::getenv("JACKDAW_WRITE_DOCS") != nullptr) std::ofstream(path) << fmt::format("{}\n", fmt::join(rows, "\n"));
-  std::ifstream stored(path);
-  std::string expected;
-  for (const auto& row : rows) {
-    ASSERT_TRUE(std::getline(stored, expected)) << "missing row: " << row;
-    EXPECT_EQ(row, expected);
-  }
-  EXPECT_FALSE(std::getline(stored, expected)) << "unexpected row: " << expected;
+  testing::expect_golden_table("tests/unit/log/recovery_table.txt", recovery_rows(3));
 }
 
 }  // namespace

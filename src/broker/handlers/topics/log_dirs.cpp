@@ -118,7 +118,7 @@ std::string block_device_of(log::disk& disk, const std::string& path) {
   return identity && (identity->device & major_number_bits) != 0 ? std::to_string(identity->device) : std::string();
 }
 
-std::vector<directory_space> measure_space(storage& s, bool wants_devices) {
+std::vector<directory_space> measure_space(storage::data_directories& s, bool wants_devices) {
   std::vector<directory_space> all(s.directory_count());
   for (std::size_t i = 0; i < all.size(); ++i) {
     const auto total = s.disk().total_bytes(s.directory_path(i));

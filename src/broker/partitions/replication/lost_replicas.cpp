@@ -107,7 +107,7 @@ void lost_replicas::cannot_write(const partition_key& key) { static_cast<void>(g
 // last leader then, so a loss of synced records is always reported.
 void lost_replicas::lost_while_closed(partition& p, bool is_certain) {
   const auto* state = shard_.image->find_partition(p.topic_id(), p.name().partition);
-  if (state == nullptr || !(is_certain || shard_.storage().kept_epoch_of_present())) return;
+  if (state == nullptr || !(is_certain || shard_.storage().epochs().clean_shutdown)) return;
   const auto self = shard_.node_id();
   const bool can_lead = state->isr.contains(self) || state->elr.contains(self) || state->last_known_elr.contains(self);
   const bool is_reported = can_lead && lost_records(p);

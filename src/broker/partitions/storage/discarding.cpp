@@ -64,7 +64,7 @@ void rename_all(log::disk& d, std::vector<renaming>& renamings, timestamp_ms now
     to_keep[i]->marked = mark_deleted_log(d, to_keep[i]->from, *to_keep[i]->unwanted->to_upload);
   });
   for (auto& r : renamings) {
-    if (r.is_kept()) r.to = deleted_log_path(d, log::parent_directory(r.from), r.unwanted->name, now);
+    if (r.is_kept()) r.to = storage::deleted_log_path(d, log::parent_directory(r.from), r.unwanted->name, now);
     if (r.was_there) r.outcome = d.rename(r.from, r.to);
     if (!r.outcome && r.outcome.error().code == errc::no_space) r.outcome = remove_in_place(d, r.from);
   }

@@ -22,7 +22,8 @@ task<> open_for_scrub(shard_context& shard, partition_store* store, partition_ke
 
 // On a worker. Corruption must show twice, so that a transient error or a concurrent repair is not taken for it. The
 // read errors of a failed disk are no corruption either: its directory goes offline instead.
-log::scrub_result run_and_confirm(const storage& data, const log::scrub_step& step, const scrub_request& request) {
+log::scrub_result run_and_confirm(const storage::data_directories& data, const log::scrub_step& step,
+                                  const scrub_request& request) {
   auto found = step.run(data.disk(), request.max_bytes);
   if (found.corrupt.empty()) return found;
   const auto first = std::move(found.corrupt);

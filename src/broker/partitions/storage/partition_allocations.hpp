@@ -9,7 +9,7 @@
 
 #include "context/shard_context.hpp"
 #include "jackdaw/base/say_once.hpp"
-#include "log_opening.hpp"
+#include "opening_queue.hpp"
 #include "partitions/replication/partition_roles.hpp"
 
 namespace jackdaw::broker {

@@ -122,7 +122,7 @@ void partition_opener::begin_making() {
       auto m = std::move(to_make_.front());
       to_make_.pop_front();  // before on_opened() calls back, which may end here again
       if (openings_.is_dropped(m.key)) {
-        on_opened(m.key, m.opening);
+        on_opened(m);
       } else {
         next.push_back(std::move(m));
       }
@@ -136,23 +136,23 @@ task<> partition_opener::make_logs(std::vector<made_log> logs, budget_lease slot
   const auto storage = shard_.server().storage;
   co_await on_worker(shard_, work_class::bulk, [&] {
     std::vector<log::open_options> wanted;
-    std::vector<log_opening*> created;
+    std::vector<storage::opened_log*> created;
     for (auto& m : logs) {
       // A directory that is left of a topic that couldn't be deleted is looked at, and put aside.
-      if (storage->disk().exists(m.opening.how.directory) ||
-          !storage->check_new_log(m.opening.directory, m.opening.name)) {
-        m.opening.run(*storage);
+      if (storage->disk().exists(m.plan.options.directory) || !storage->check_new_log(m.plan.directory, m.plan.name)) {
+        m.opened = storage::open_log(*storage, m.plan);
+        storage::sync_log(*storage, m.plan, m.opened);
         continue;
       }
-      wanted.push_back(m.opening.how);
-      created.push_back(&m.opening);
+      wanted.push_back(m.plan.options);
+      created.push_back(&m.opened);
     }
     auto opened = log::create_logs(storage->disk(), std::move(wanted));
     JD_ASSERT(opened.size() == created.size(), opened.size(), created.size());
     for (std::size_t i = 0; i < opened.size(); ++i) created[i]->log = std::move(opened[i]);
     slot.reset();
   });
-  for (auto& m : logs) on_opened(m.key, m.opening);
+  for (auto& m : logs) on_opened(m);
   begin_making();
 }
 
@@ -201,41 +201,24 @@ std::size_t partition_opener::place(const log::topic_partition& name, const meta
 
 // ---- opening
 
-log_opening partition_opener::prepare(const partition_key& key, const metadata::topic& topic) {
-  auto& storage = shard_.storage();
-  log_opening o;
-  o.name = {topic.name(), key.partition};
-  const auto directory = found_in(o.name);
-  o.directory = directory ? *directory : place(o.name, topic.partition(key.partition));
-  o.how.directory = storage.directory_path(o.directory) + '/' + log::directory_name(o.name);
-  o.how.topic_id = key.topic_id;
-  o.how.partition = key.partition;
-  o.how.config = configs_.of_logs(topic);
+storage::log_plan partition_opener::prepare(const partition_key& key, const metadata::topic& topic) {
+  const auto& directories = shard_.storage();
+  const auto& state = topic.partition(key.partition);
   const auto* remote = shard_.image->find_remote_log(topic.id(), key.partition);
-  o.how.has_remote_records = remote != nullptr && !remote->ranges.empty();
-  o.how.now = shard_.now.wall;
-  if (directory) {
-    const auto& found = *storage.find(o.name);
-    o.how.must_exist = true;  // a log that vanished isn't made again
-    o.how.clean_shutdown = found.clean;
-    o.how.keeps_corrupt_batches = true;
-    o.how.journal = &storage.earlier_journal(o.directory);
-    o.how.may_have_copies = topic.partition(key.partition).replicas.size() > 1 || !shard_.image->remote_roots().empty();
-    o.how.recovery_point = found.recovery_point.of(key.topic_id);
-    o.how.log_start_offset = found.log_start_offset.of(key.topic_id);
-    o.how.cleaned_to = found.cleaned_to.of(key.topic_id);
-    o.high_watermark = found.high_watermark.of(key.topic_id);
-    o.expects_records = found.may_have_records_of(key.topic_id);
-    if (found.log_start_offset.topic.is_zero() && !found.clean)
-      o.uncertain_log_start = std::exchange(o.how.log_start_offset, offset{0});
-  } else {
-    // Where the state names a directory, the controller compares it with those of the registration.
-    const bool is_named = !topic.partition(key.partition).directories.of(shard_.node_id()).is_zero();
-    const bool was_here =
-        storage.has_vanished(o.name, key.topic_id) || (!is_named && storage.may_be_away(key.topic_id, key.partition));
-    o.has_vanished = was_here && !gone_.contains(o.name);
-  }
-  return o;
+  storage::replica_facts facts{{topic.name(), key.partition}, key.topic_id};
+  if (found_in(facts.name)) facts.found = *directories.find(facts.name);
+  facts.directory = facts.found ? facts.found->directory : place(facts.name, state);
+  facts.path = directories.directory_path(facts.directory) + '/' + log::directory_name(facts.name);
+  facts.config = configs_.of_logs(topic);
+  facts.now = shard_.now.wall;
+  facts.has_remote_records = remote != nullptr && !remote->ranges.empty();
+  facts.may_have_copies = state.replicas.size() > 1 || !shard_.image->remote_roots().empty();
+  facts.journal = &directories.earlier_journal(facts.directory);
+  facts.is_checkpointed = directories.has_vanished(facts.name, key.topic_id);
+  facts.may_be_away = directories.may_be_away(key.topic_id, key.partition);
+  facts.has_assigned_directory = !state.directories.of(shard_.node_id()).is_zero();
+  facts.was_removed = gone_.contains(facts.name);
+  return storage::plan_log(std::move(facts));
 }
 
 void partition_opener::start() {
@@ -249,18 +232,19 @@ void partition_opener::start() {
   opening_slots_.cancel();
 }
 
-void partition_opener::on_opened(const partition_key& key, log_opening& o) {
+void partition_opener::on_opened(made_log& m) {
+  auto& [key, plan, o] = m;
   auto ended = openings_.finished(key);
   const auto topic = held_here(key);
   open_outcome outcome = partition_problem{error_code::unknown_topic_or_partition, "the topic was deleted"};
   if (ended.dropped) {
     o.log = fail(errc::closed, "the log is no longer needed");
-    // `o` is empty if the metadata lacked the replica already when its turn came.
-    discard_directory_(ended.dropped->directory.value_or(o.directory), ended.dropped->name, key.topic_id);
+    // The plan is empty if the metadata lacked the replica already when its turn came.
+    discard_directory_(ended.dropped->directory.value_or(plan.directory), ended.dropped->name, key.topic_id);
   } else if (!topic) {
     outcome = topic.error();  // the log stays as it was found: the broker is closing, or has no replica any more
   } else {
-    outcome = host(key, o);
+    outcome = host(key, plan, o);
   }
   if (!outcome) wake_unopened(key);
   if (ended.was_in_background)
@@ -270,8 +254,8 @@ void partition_opener::on_opened(const partition_key& key, log_opening& o) {
 
 namespace {
 
-std::string recovery_warning(const log_opening& o) {
-  return fmt::format("Log recovered (partition={}): {}", log::directory_name(o.name), o.report.detail);
+std::string recovery_warning(const storage::log_plan& plan, const storage::opened_log& o) {
+  return fmt::format("Log recovered (partition={}): {}", log::directory_name(plan.name), o.report.detail);
 }
 
 std::string unexpected_log_warning(const log::topic_partition& name) {
@@ -281,15 +265,15 @@ std::string unexpected_log_warning(const log::topic_partition& name) {
       log::directory_name(name));
 }
 
-void note_losses(shard_context& shard, lost_replicas& lost, partition& p, const log_opening& o, bool is_only_replica) {
-  const bool was_clean = shard.storage().kept_epoch_of_present().has_value();
-  // By the registration the controller knows of an unclean end, but not that nothing at all is left of a log.
-  if (o.has_vanished && !was_clean) lost.lost_records(p);
-  if (o.may_have_lost_records(p.log().log_end_offset())) lost.lost_while_closed(p, o.has_lost_synced_records());
+void report_losses(shard_context& shard, lost_replicas& lost, partition& p, const storage::log_losses& losses,
+                   bool is_only_replica) {
+  const bool was_clean = shard.storage().epochs().clean_shutdown.has_value();
+  // The registration reports an unclean shutdown, but not that nothing is left of a log.
+  if (losses.has_vanished && !was_clean) lost.lost_records(p);
+  if (losses.may_have_lost_records) lost.lost_while_closed(p, losses.has_lost_synced_records);
   if (!was_clean) p.report(health_event::unclean_shutdown);
-  if (o.has_lost_synced_records() || o.high_watermark > p.log().log_end_offset()) p.report(health_event::tail_lost);
-  if (is_only_replica && o.has_lost_synced_records()) p.report(health_event::only_copy_truncated);
-  if (!o.report.corrupt_batches.empty() || log::has_lost_start(p.log())) p.report(health_event::records_missing);
+  if (losses.has_lost_tail) p.report(health_event::tail_lost);
+  if (is_only_replica && losses.has_lost_synced_records) p.report(health_event::only_copy_truncated);
 }
 
 void start_repairs(partition& p, const log::recovery_report& report) {
@@ -299,39 +283,39 @@ void start_repairs(partition& p, const log::recovery_report& report) {
 
 }  // namespace
 
-open_outcome partition_opener::host(const partition_key& key, log_opening& o) {
-  if (!o.orphan.empty()) {
-    shard_.log(log_level::warning, sentence_of_orphan(o.how.directory, o.orphan, o.orphan_bytes));
-    o.high_watermark = offset{0};
-    o.has_vanished = o.expects_records;
-  }
-  if (shard_.storage().is_failed(o.directory)) {
+open_outcome partition_opener::host(const partition_key& key, const storage::log_plan& plan, storage::opened_log& o) {
+  if (!o.orphan.empty())
+    shard_.log(log_level::warning, storage::sentence_of_orphan(plan.options.directory, o.orphan, o.orphan_bytes));
+  if (shard_.storage().is_failed(plan.directory)) {
     lost_.add(key);
     return partition_problem{error_code::kafka_storage_error, "the data directory of this replica has failed"};
   }
   if (!o.log) {
-    progress_.write_failed(key, o.directory, o.log.error().code);
-    shard_.log(log_level::error, fmt::format("Failed to open log (partition={}): {}", log::directory_name(o.name),
+    progress_.write_failed(key, plan.directory, o.log.error().code);
+    shard_.log(log_level::error, fmt::format("Failed to open log (partition={}): {}", log::directory_name(plan.name),
                                              to_string(o.log.error())));
     return partition_problem{error_code::kafka_storage_error, o.log.error().detail};
   }
-  if (o.report.notable()) shard_.log(log_level::warning, recovery_warning(o));
-  placed_.erase(o.name);
-  preferred_.erase(o.name);
+  if (o.report.notable()) shard_.log(log_level::warning, recovery_warning(plan, o));
+  placed_.erase(plan.name);
+  preferred_.erase(plan.name);
   const auto& topic = *shard_.image->find_topic(key.topic_id);
-  if (topic.partition(key.partition).is_unallocated) shard_.log(log_level::warning, unexpected_log_warning(o.name));
+  if (topic.partition(key.partition).is_unallocated) shard_.log(log_level::warning, unexpected_log_warning(plan.name));
   auto& opened = **o.log;
   opened.set_config(configs_.of_logs(topic));  // the settings may have changed while a worker opened the log
-  const bool has_start_moved = opened.log_start_offset() > std::max(o.how.log_start_offset, o.uncertain_log_start);
+  const bool has_start_moved =
+      opened.log_start_offset() > std::max(plan.options.log_start_offset, plan.uncertain_log_start);
   auto& p = table_.add(std::make_unique<partition>(
-      host_, partition::opened_log{o.name, key.topic_id, o.directory, std::move(*o.log), o.high_watermark,
+      host_, partition::opened_log{plan.name, key.topic_id, plan.directory, std::move(*o.log), o.high_watermark,
                                    table_.activity().topics.of(key.topic_id)}));
   if (o.unverified) unverified_batch::set(p, o.unverified);
   p.update_log_start();
   progress_.recovery_point_moved(p);
   // The next start could take these segments for lost ones.
   if (has_start_moved) host_.on_offsets_changed(p);
-  note_losses(shard_, lost_, p, o, topic.partition(key.partition).replicas.size() == 1);
+  const auto losses = storage::decide_losses(plan, o.findings(p.log().log_end_offset()));
+  report_losses(shard_, lost_, p, losses, topic.partition(key.partition).replicas.size() == 1);
+  if (!o.report.corrupt_batches.empty() || log::has_lost_start(p.log())) p.report(health_event::records_missing);
   roles_.follow(p, topic);
   roles_.check_latest_epoch(p);
   // Fetches that found the partition unallocated continue to wait for its first record.
@@ -354,7 +338,7 @@ void partition_opener::close() {
   opening_slots_.cancel();
   creation_slots_.cancel();
   allocations_.close();
-  for (auto& m : std::exchange(to_make_, {})) on_opened(m.key, m.opening);
+  for (auto& m : std::exchange(to_make_, {})) on_opened(m);
   for (auto& then : openings_.give_up()) {
     then(partition_problem{error_code::not_leader_or_follower, "the broker is shutting down"});
   }
@@ -385,28 +369,29 @@ task<> partition_opener::open_logs(budget_lease slot) {
     const auto key = openings_.next();
     if (!key) break;
     const auto topic = held_here(*key);
-    logs.push_back({*key, topic ? prepare(*key, **topic) : log_opening{}});
+    logs.push_back({*key, topic ? prepare(*key, **topic) : storage::log_plan{}});
   }
   const auto storage = shard_.server().storage;
   std::size_t opened = 0;
   co_await on_worker(shard_, work_class::bulk, [&] {
-    std::vector<log_opening*> unsynced;
+    std::vector<made_log*> unsynced;
+    const auto sync = [&](made_log& m) { storage::sync_log(*storage, m.plan, m.opened); };
     for (std::uint64_t bytes = 0; opened < logs.size() && bytes < opening_job_bytes; ++opened) {
-      auto& o = logs[opened].opening;
-      if (o.how.directory.empty()) continue;  // the replica is no longer here
-      o.open(*storage);
-      bytes += o.report.bytes_checked;
-      o.needs_sync() ? unsynced.push_back(&o) : o.sync(*storage);
+      auto& m = logs[opened];
+      if (m.plan.options.directory.empty()) continue;
+      m.opened = storage::open_log(*storage, m.plan);
+      bytes += m.opened.report.bytes_checked;
+      m.opened.needs_sync() ? unsynced.push_back(&m) : sync(m);
     }
-    storage->disk().do_together(unsynced.size(), [&](std::size_t i) { unsynced[i]->sync(*storage); });
+    storage->disk().do_together(unsynced.size(), [&](std::size_t i) { sync(*unsynced[i]); });
     slot.reset();  // on the worker, so that a stalled shard can't keep it
   });
   for (std::size_t i = 0; i < logs.size(); ++i) {
-    auto& [key, opening] = logs[i];
+    const auto& key = logs[i].key;
     if (i >= opened && held_here(key) && !openings_.is_dropped(key)) {
       openings_.postpone(key);
     } else {
-      on_opened(key, opening);
+      on_opened(logs[i]);
     }
   }
   start();
@@ -531,7 +516,7 @@ partition* partition_opener::placeholder(const partition_key& key) {
   log::open_options options;
   options.config = configs_.of_logs(topic);
   options.is_placeholder = true;
-  auto empty = log::partition_log::open(shard_.disk(), std::move(options));
+  auto empty = log::partition_log::open(shard_.disk(), options);
   auto& p = placeholder_.emplace(host_, partition::opened_log{.name = std::move(name),
                                                               .topic_id = key.topic_id,
                                                               .directory = directory,

@@ -14,8 +14,9 @@
 #include "flush_rounds.hpp"
 #include "jackdaw/base/shared_budget.hpp"
 #include "jackdaw/base/unique_function.hpp"
-#include "log_opening.hpp"
+#include "jackdaw/storage/log_opening.hpp"
 #include "log_search.hpp"
+#include "opening_queue.hpp"
 #include "partition_allocations.hpp"
 #include "partitions/partition_events.hpp"
 #include "partitions/partition_table.hpp"
@@ -99,16 +100,17 @@ class partition_opener {
   bool is_lost(const partition_key& key, const metadata::topic& topic) const;
   struct made_log {
     partition_key key;
-    log_opening opening;
+    storage::log_plan plan;  // empty if the replica is no longer here
+    storage::opened_log opened{};
   };
   task<> make_logs(std::vector<made_log> logs, budget_lease slot);
   std::size_t place(const log::topic_partition& name, const metadata::partition_state& state);
   std::size_t nominal_directory(const partition_key& key, const log::topic_partition& name) const;
-  log_opening prepare(const partition_key& key, const metadata::topic& topic);
+  storage::log_plan prepare(const partition_key& key, const metadata::topic& topic);
   void start();
   task<> open_logs(budget_lease slot);
-  void on_opened(const partition_key& key, log_opening& o);
-  open_outcome host(const partition_key& key, log_opening& o);
+  void on_opened(made_log& m);
+  open_outcome host(const partition_key& key, const storage::log_plan& plan, storage::opened_log& o);
   std::vector<log_search::candidate> found_here(bool unclean_only) const;
   task<> open_found(bool unclean_only);
   void open_in_background(const std::vector<partition_key>& logs, bool unclean_only);

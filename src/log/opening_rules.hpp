@@ -1,0 +1,41 @@
+// What a log must contain when it is opened, from its checkpoints, its side files and the journal. Pure: log_survey.cpp
+// collects the facts, and log_open.cpp applies the plan. tests/unit/log/opening_table.txt has the outcomes.
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "recovery.hpp"
+#include "tiered_marker.hpp"
+
+namespace jackdaw::log {
+
+struct log_facts {
+  directory_content content{};
+  handed_over handed{};                    // all 0 without the file
+  std::optional<imported_end> imported{};  // only at the first opening after an import
+  std::optional<tiered_marker> tiered{};   // empty if the file is missing or corrupt
+  offset journal_end = no_offset;          // of the journal's entries for this log
+  bool has_added_segment = false;          // by an export, after a clean shutdown
+};
+
+struct opening_plan {
+  expected_log expected{};
+  offset log_start{0};
+  offset cleaned_to{0};
+  offset recovery_point{0};  // the highest that any file claims
+  offset synced_end{0};      // the same, lowered to `recovery-limit`
+  offset restoring_until = no_offset;
+  journal_id journal{};  // the ID that the log keeps
+  std::optional<tiered_marker> tiered{};
+  bool is_tiered_marker_lost = false;
+  std::vector<std::string> leftovers{};  // names of the files to delete
+};
+
+// The checkpoints may be from before the log moved to this data directory, or before it lost segments.
+checkpoint_offsets newest_checkpoints(const open_options& options, const handed_over& handed) noexcept;
+
+opening_plan decide_opening(const open_options& options, const log_facts& facts);
+
+}  // namespace jackdaw::log

@@ -1,0 +1,47 @@
+#include "log_inventory.hpp"
+
+#include <algorithm>
+
+#include "checkpoint_topic_ids.hpp"
+
+namespace jackdaw::storage {
+namespace {
+
+found_log checkpoints_of(log::log_directory& directory, std::size_t index, const log::topic_partition& tp) {
+  return {.directory = index,
+          .clean = directory.was_clean(),
+          .recovery_point = directory.recovery_points().find(tp).value_or(log::checkpointed{}),
+          .log_start_offset = directory.log_starts().find(tp).value_or(log::checkpointed{}),
+          .high_watermark = directory.high_watermarks().find(tp).value_or(log::checkpointed{}),
+          .cleaned_to = directory.cleaned().find(tp).value_or(log::checkpointed{})};
+}
+
+}  // namespace
+
+result<log_inventory> take_inventory(log::disk& d, log::log_directory& directory, std::size_t index) {
+  log_inventory found;
+  const auto partitions = directory.scan(false);
+  if (!partitions) return partitions.error();
+  for (const auto& p : *partitions) found.logs.emplace_back(p.tp, checkpoints_of(directory, index, p.tp));
+  auto futures = directory.futures();
+  if (!futures) return futures.error();
+  for (auto& f : *futures) found.futures.push_back({std::move(f.tp), index, std::move(f.path)});
+  const auto orphans = directory.orphans();
+  if (!orphans) return orphans.error();
+  for (const auto& o : *orphans)
+    found.orphans.push_back({o.name, o.path, checkpoints_of(directory, index, {o.name.topic, o.name.partition})});
+  auto moved = add_topic_ids_to_checkpoints(d, directory, [&] {
+    auto logs = *partitions;
+    for (const auto& o : *orphans) logs.push_back({{o.name.topic, o.name.partition}, o.path, {}});
+    return logs;
+  });
+  if (!moved) return moved.error();
+  std::sort(moved->begin(), moved->end());
+  // A log that is opened with its start offset assumes that the checkpoint has it, and deletes its own copy.
+  for (auto& [tp, one] : found.logs) {
+    if (std::binary_search(moved->begin(), moved->end(), tp)) one.log_start_offset = {};
+  }
+  return found;
+}
+
+}  // namespace jackdaw::storage

@@ -1,0 +1,22 @@
+// The logs in one locked data directory, with their checkpoints.
+#pragma once
+
+#include <cstddef>
+#include <utility>
+#include <vector>
+
+#include "jackdaw/log/log_directory.hpp"
+#include "jackdaw/storage/found_logs.hpp"
+
+namespace jackdaw::storage {
+
+struct log_inventory {
+  std::vector<std::pair<log::topic_partition, found_log>> logs{};
+  std::vector<found_future> futures{};
+  std::vector<found_orphan> orphans{};
+};
+
+// Lists the directory, and migrates checkpoints that have no topic IDs. It opens no log.
+result<log_inventory> take_inventory(log::disk& d, log::log_directory& directory, std::size_t index);
+
+}  // namespace jackdaw::storage
