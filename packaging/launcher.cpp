@@ -2,6 +2,7 @@
 // libraries there, so that the system's glibc doesn't matter. Process id, signals and argv[0] stay.
 //
 // A shell script wouldn't do: dash drops variables with a hyphen, such as KAFKA_..._SCRAM-SHA-256_SASL_JAAS_CONFIG.
+#include <fcntl.h>
 #include <sys/prctl.h>
 #include <unistd.h>
 
@@ -40,6 +41,13 @@ void name_system_authorities() {
   }
 }
 
+// The system's modules, if it has any, are made for another glibc.
+void use_iconv_modules(std::string directory) {
+  // A colon would divide the path, so the program then inherits the open directory.
+  if (directory.contains(':')) directory = "/proc/self/fd/" + std::to_string(::open(directory.c_str(), O_PATH));
+  override_variable("GCONV_PATH", directory.c_str());
+}
+
 // Node.js cannot replace its process, so the npm command stays as the parent. The program must not outlive it.
 void exit_with_wrapper() {
   const char* const wrapper = std::getenv("JACKDAW_WRAPPER_PID");
@@ -68,8 +76,7 @@ int main(int argc, char** argv) {
   name_system_authorities();
   // Old PKCS #12 files need the provider "legacy", and the system's is made for another OpenSSL.
   override_variable("OPENSSL_MODULES", lib.c_str());
-  // The system's iconv modules, if it has any, are made for another glibc.
-  override_variable("GCONV_PATH", (lib + "/gconv").c_str());
+  use_iconv_modules(lib + "/gconv");
   // `jackdaw dev` looks for jackdawd in this directory. Its own /proc/self/exe is the loader.
   ::setenv("JACKDAW_LAUNCHER", self.c_str(), 1);
 

@@ -24,8 +24,6 @@ error invalid_text(const std::string& problem) {
   return fail(errc::invalid_argument, problem + "; save it as UTF-8 text");
 }
 
-error unknown_line_encoding() { return invalid_text("is neither UTF-8 nor Windows-1252"); }
-
 // Two printable ASCII characters in UTF-16 are valid UTF-8 too, so nothing else would reject them.
 bool starts_as_unmarked_utf16(std::string_view start) {
   const auto is_ascii_unit = [](char high, char low) { return high == 0 && low >= '\t' && low <= '~'; };
@@ -35,15 +33,13 @@ bool starts_as_unmarked_utf16(std::string_view start) {
 
 result<void> append_text_line(std::string_view line, text_encoding legacy, std::string& out) {
   if (line.contains('\0')) return invalid_text("contains a NUL byte");
-  const auto encoding = encoding_of_line(line, legacy);
-  if (!encoding) return encoding.error();
-  if (*encoding == text_encoding::utf8) {
+  if (is_utf8(line)) {
     out += line;
     return {};
   }
-  const auto converted = append_as_utf8(line, *encoding, out);
+  const auto converted = append_as_utf8(line, legacy, out);
   if (!converted) return converted.error();
-  if (converted->is_invalid) return unknown_line_encoding();
+  if (converted->is_invalid) return invalid_text("is neither UTF-8 nor Windows-1252");  // all bytes are Latin-1
   return {};
 }
 
@@ -57,15 +53,6 @@ result<byte_order_mark> read_byte_order_mark(std::string_view start) {
   }
   if (starts_as_unmarked_utf16(start)) return invalid_text("unsupported encoding UTF-16 without a byte order mark");
   return byte_order_mark{};
-}
-
-result<text_encoding> encoding_of_line(std::string_view line, text_encoding legacy) {
-  if (is_utf8(line)) return text_encoding::utf8;
-  if (legacy == text_encoding::latin_1) return legacy;  // Java defines it so, for any byte
-  // Western text rarely has three accented letters in a row, but text in other legacy encodings usually does.
-  const auto is_high = [](char c, bool) { return static_cast<unsigned char>(c) >= 0x80; };
-  if (std::search_n(line.begin(), line.end(), 3, true, is_high) != line.end()) return unknown_line_encoding();
-  return legacy;
 }
 
 result<text_conversion> append_as_utf8(std::string_view bytes, text_encoding from, std::string& out) {

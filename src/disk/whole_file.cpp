@@ -5,8 +5,6 @@
 #include <fstream>
 #include <sstream>
 
-#include "jackdaw/base/text_file.hpp"
-
 namespace jackdaw::disk {
 
 result<std::string> whole_file(const std::string& path) {
@@ -18,10 +16,10 @@ result<std::string> whole_file(const std::string& path) {
   return fail(errc::io, "cannot read file " + path + ": it is empty, is a directory, or permission is denied");
 }
 
-result<std::string> text_file(const std::string& path) {
+result<std::string> text_file(const std::string& path, text_encoding legacy) {
   const auto bytes = whole_file(path);
   if (!bytes) return bytes.error();
-  auto text = decode_text(*bytes);
+  auto text = decode_text(*bytes, legacy);
   if (!text) return fail(text.error().code, path + ": " + text.error().detail);
   return text;
 }

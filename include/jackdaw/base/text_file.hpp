@@ -29,9 +29,6 @@ struct byte_order_mark {
 // `start` is the beginning of a file. Rejects UTF-32, and UTF-16 without a byte order mark.
 result<byte_order_mark> read_byte_order_mark(std::string_view start);
 
-// UTF-8 or `legacy`. Rejects a line that is unlikely to be in either.
-result<text_encoding> encoding_of_line(std::string_view line, text_encoding legacy);
-
 struct text_conversion {
   std::size_t consumed = 0;  // excludes a truncated last character
   bool is_invalid = false;   // the bytes after `consumed` are no character

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "jackdaw/base/result.hpp"
+#include "jackdaw/base/text_file.hpp"
 
 namespace jackdaw::disk {
 
@@ -11,7 +12,7 @@ namespace jackdaw::disk {
 result<std::string> whole_file(const std::string& path);
 
 // Its text, as decode_text gives it; errc::invalid_argument: it has no text.
-result<std::string> text_file(const std::string& path);
+result<std::string> text_file(const std::string& path, text_encoding legacy = text_encoding::windows_1252);
 
 // Follows symbolic links. False if the path cannot be examined.
 bool is_directory(const std::string& path);

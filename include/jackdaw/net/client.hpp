@@ -66,7 +66,7 @@ class client {
   // Gets the brokers from whichever bootstrap server responds first, so that a stalled one causes little delay. Returns
   // the time that this server took, including the handshake. Only for an idle client.
   result<clock::duration> race_bootstrap_servers();
-  // The bootstrap server to which the client is connected, or else the first one.
+  // The bootstrap server to which the client is or was connected, or else the first one.
   const endpoint& bootstrap_server() const {
     return options_.bootstrap.at(transport_->connected_bootstrap_server().value_or(0));
   }

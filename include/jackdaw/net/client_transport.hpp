@@ -57,7 +57,7 @@ class client_transport {
   virtual void send_to_bootstrap_server(raw_request request, std::size_t /*index*/) {
     send(std::move(request), broker_id{});
   }
-  // The position of a bootstrap server that has an established connection, if any.
+  // The position of a bootstrap server that has an established connection, or else of the first that had one.
   virtual std::optional<std::size_t> connected_bootstrap_server() const noexcept { return std::nullopt; }
   // Fails the pending requests, and closes their connections.
   virtual void abandon_requests() {}

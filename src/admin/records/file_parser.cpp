@@ -2,6 +2,7 @@
 
 #include "jackdaw/base/text.hpp"
 #include "jackdaw/base/text_file.hpp"
+#include "jackdaw/base/utf8.hpp"
 #include "json_scan.hpp"
 #include "printed_rows.hpp"
 
@@ -14,16 +15,6 @@ constexpr std::string_view missing_file_header =
 
 constexpr std::string_view unknown_file_encoding =
     "the text has an unknown or mixed encoding. Save the file as UTF-8, or specify its encoding.";
-
-constexpr std::pair<file_encoding, text_encoding> file_encodings[] = {
-    {file_encoding::utf8, text_encoding::utf8},
-    {file_encoding::windows_1252, text_encoding::windows_1252},
-    {file_encoding::utf16le, text_encoding::utf16le},
-    {file_encoding::utf16be, text_encoding::utf16be}};
-
-file_encoding file_encoding_of(text_encoding encoding) {
-  return std::ranges::find(file_encodings, encoding, &std::pair<file_encoding, text_encoding>::second)->first;
-}
 
 bool is_high_file_byte(char c) noexcept { return static_cast<unsigned char>(c) >= 0x80; }
 
@@ -43,7 +34,9 @@ std::size_t read_file_start(std::string_view data, file_encoding& encoding) {
   if (!mark && encoding == file_encoding::automatic)
     throw invalid_import(1, {}, {}, mark.error().detail + ", or specify its encoding.");
   if (!mark || mark->size == 0) return 0;
-  encoding = file_encoding_of(mark->encoding);
+  encoding = mark->encoding == text_encoding::utf16le   ? file_encoding::utf16le
+             : mark->encoding == text_encoding::utf16be ? file_encoding::utf16be
+                                                        : file_encoding::utf8;
   return mark->size;
 }
 
@@ -94,19 +87,18 @@ class file_block_reader {
   std::optional<std::string> converted(std::string_view row) {
     using enum file_encoding;
     if (std::ranges::none_of(row, is_high_file_byte)) return std::nullopt;
-    // A specified Windows-1252 also applies to rows that are valid UTF-8.
-    const auto found = options_.encoding == windows_1252 && dialect_.encoding == windows_1252
-                           ? result<text_encoding>(text_encoding::windows_1252)
-                           : encoding_of_line(row, text_encoding::windows_1252);
-    if (!found) throw invalid(trim(row), unknown_file_encoding);
-    if (dialect_.encoding == automatic) dialect_.encoding = file_encoding_of(*found);
-    const bool is_legacy = *found == text_encoding::windows_1252;
-    if (is_legacy != (dialect_.encoding == windows_1252)) throw invalid(trim(row), unknown_file_encoding);
-    if (!is_legacy) return std::nullopt;
+    const bool is_valid = is_utf8(row);
+    if (dialect_.encoding == automatic) dialect_.encoding = is_valid ? utf8 : windows_1252;
+    if (dialect_.encoding != windows_1252 && is_valid) return std::nullopt;
     std::string text;
-    if (convert_file_text(row, *found, text).is_invalid) throw invalid(trim(row), unknown_file_encoding);
-    if (options_.encoding != windows_1252)
-      warn("The file is not UTF-8, and was read as Windows-1252. Check the accented letters.");
+    if (dialect_.encoding != windows_1252 || convert_file_text(row, text_encoding::windows_1252, text).is_invalid)
+      throw invalid(trim(row), unknown_file_encoding);
+    if (options_.encoding == windows_1252) return text;
+    // Western text rarely has three accented letters in a row, but text in other legacy encodings usually does.
+    const auto is_high = [](char c, bool) { return is_high_file_byte(c); };
+    if (is_valid || std::search_n(row.begin(), row.end(), 3, true, is_high) != row.end())
+      throw invalid(trim(row), unknown_file_encoding);
+    warn("The file is not UTF-8, and was read as Windows-1252. Check the accented letters.");
     return text;
   }
 

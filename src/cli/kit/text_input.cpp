@@ -27,13 +27,13 @@ std::string read_bytes(const std::string& path) {
   }
 }
 
-std::string read_text(const std::string& path) {
+std::string read_text(const std::string& path, text_encoding legacy) {
   std::ifstream in(path == "-" ? "/dev/stdin" : path, std::ios::binary);
   const bool is_empty = in && in.peek() == std::ifstream::traits_type::eof() && !in.bad();
   std::ostringstream bytes;
   if (!is_empty && !(in && bytes << in.rdbuf()))
     throw failure{exit_status::not_found, "cannot read file '" + path + "'"};
-  auto text = decode_text(bytes.view());
+  auto text = decode_text(bytes.view(), legacy);
   if (!text) throw failure{exit_status::usage, path + ": " + text.error().detail};
   return std::move(*text);
 }

@@ -13,7 +13,7 @@ namespace jackdaw::cli {
 // A file as it is.
 std::string read_bytes(const std::string& path);
 // As decode_text gives it. The path "-" is standard input.
-std::string read_text(const std::string& path);
+std::string read_text(const std::string& path, text_encoding legacy = text_encoding::windows_1252);
 
 // Cuts input that comes piece by piece into records.
 class record_splitter {

@@ -174,7 +174,8 @@ std::vector<config_change> changes_of(const given_flags& given) {
   if (const auto text = given.find("--add-config")) added = parse_added_configs(*text);
   if (const auto path = given.find("--add-config-file")) {
     if (given.has("--add-config")) throw misuse("--add-config cannot be used with --add-config-file");
-    for (const auto& s : need(parse_properties(read_text(*path), *path))) added[s.key] = s.value;
+    const auto properties = read_text(*path, text_encoding::latin_1);
+    for (const auto& s : need(parse_properties(properties, *path))) added[s.key] = s.value;
   }
   std::vector<config_change> changes;
   for (const auto& list : given.values("--delete-config")) {

@@ -42,6 +42,7 @@ class network_transport final : public client_transport {
   client_loop loop_;
   std::vector<std::shared_ptr<client_link>> connections_;
   std::size_t bootstrap_next_ = 0;
+  std::optional<std::size_t> first_connected_server_;
 };
 
 client_link* network_transport::open(const endpoint& at, client_lane lane) {
@@ -103,7 +104,7 @@ std::optional<std::size_t> network_transport::connected_bootstrap_server() const
     const auto server = std::ranges::find(servers, c->at());
     if (c->is_ready() && server != servers.end()) return static_cast<std::size_t>(server - servers.begin());
   }
-  return std::nullopt;
+  return first_connected_server_;
 }
 
 void network_transport::abandon_requests() {
@@ -144,6 +145,7 @@ bool network_transport::poll(milliseconds wait, int also_fd) {
   } else {
     loop_.run_until(until);
   }
+  if (!first_connected_server_) first_connected_server_ = connected_bootstrap_server();
   drop_failed();
   return input;
 }

@@ -8,14 +8,17 @@
 namespace jackdaw::net {
 namespace {
 
+// Accepts every byte, because the comments in a PEM file can have any encoding.
+constexpr auto pem_encoding = text_encoding::latin_1;
+
 std::vector<std::string> items_of(const std::string& text) { return list_items(text, " \t\n\v\f\r"); }
 
 // A mounted Kubernetes TLS Secret has the key and the certificate chain in separate files.
 result<std::string> read_keystore(const std::string& path) {
   if (!disk::is_directory(path)) return disk::whole_file(path);
-  const auto key = disk::text_file(path + "/tls.key");
+  const auto key = disk::text_file(path + "/tls.key", pem_encoding);
   if (!key) return key.error();
-  const auto chain = disk::text_file(path + "/tls.crt");
+  const auto chain = disk::text_file(path + "/tls.crt", pem_encoding);
   if (!chain) return chain.error();
   return *key + '\n' + *chain;
 }
@@ -33,7 +36,7 @@ result<tls_store> store_of(const ssl_settings& settings, const std::string& pref
   if (has_text) return fail(errc::invalid_argument, prefix + "location and inline PEM data are both set: use only one");
   auto bytes = prefix == "ssl.keystore." ? read_keystore(path) : disk::whole_file(path);
   if (!bytes) return fail(bytes.error().code, prefix + "location: " + bytes.error().detail);
-  auto text = decode_text(*bytes, text_encoding::latin_1);  // comments in a PEM file can have any encoding
+  auto text = decode_text(*bytes, pem_encoding);
   const bool is_pem = text && text->find("-----BEGIN ") != std::string::npos;
   store.bytes = std::move(is_pem ? *text : *bytes);
   return store;

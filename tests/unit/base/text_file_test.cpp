@@ -47,8 +47,8 @@ TEST(text_file, other_encodings_are_rejected_instead_of_guessed) {
   using ::testing::HasSubstr;
   for (const bool is_big : {false, true})
     EXPECT_THAT(decoded(in_utf16(u"rack=a", is_big)), HasSubstr("UTF-16 without a byte order mark; save it as UTF-8"));
-  for (const auto* saved : {"a\n\xcc\xe8\xf0", "a\n\x81"})  // a word in Windows-1251, and an undefined byte
-    EXPECT_THAT(decoded(saved), HasSubstr("line 2 is neither UTF-8 nor Windows-1252; save it as UTF-8"));
+  EXPECT_THAT(decoded("a\n\x81"), HasSubstr("line 2 is neither UTF-8 nor Windows-1252; save it as UTF-8"));
+  EXPECT_EQ(decoded("\x84s\xfc\xdf\x93"), "„süß“");
   EXPECT_EQ(decode_text("\xcc\xe8\xf0\x81", text_encoding::latin_1).value(), "Ìèð\u0081");
 }
 
