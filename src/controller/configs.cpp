@@ -1,9 +1,9 @@
 // AlterConfigs and IncrementalAlterConfigs.
 #include "jackdaw/controller/configs.hpp"
+#include "jackdaw/base/config_backups.hpp"
 
 #include <map>
 
-#include "backup_opt_in.hpp"
 #include "config_checks.hpp"
 #include "config_edits.hpp"
 #include "config_notes.hpp"
@@ -82,7 +82,10 @@ class config_changer {
     if (auto v = check_broker_resource(r.name); !v.ok()) return v;
     edited after = edit(r, config_scope::broker);
     if (!after.outcome.ok()) return after.outcome;
-    if (r.name == metadata::default_broker_resource) adjust_backup_opt_in(r, before(r), after.configs);
+    // The caller did not set this default, and omitting it must not start backups.
+    if (const auto stored = before(r).find(log_remote_backup_key);
+        r.replaces_all && stored != before(r).end() && stored->second == no_backups_by_default)
+      after.configs.insert(*stored);
     config_map changed;
     for (const config_edit& e : r.edits) {
       const auto at = after.configs.find(e.key);

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string>
 
-#include "backup_opt_in.hpp"
+#include "jackdaw/base/config_backups.hpp"
 #include "jackdaw/controller/features.hpp"
 #include "jackdaw/metadata/format_version.hpp"
 #include "jackdaw/metadata/remote_updates.hpp"
@@ -20,6 +20,14 @@ bool would_start_backups(const metadata::image& image) {
          std::any_of(image.brokers().begin(), image.brokers().end(), has_store);
 }
 
+void disable_default_backups(const metadata::image& image, std::vector<metadata::record>& records) {
+  constexpr auto type = metadata::config_resource::broker;
+  const std::string name(metadata::default_broker_resource);
+  const std::string key(log_remote_backup_key);
+  if (!image.configs(type, name).contains(key))
+    records.emplace_back(metadata::config_changed{type, name, key, std::string(no_backups_by_default)});
+}
+
 }  // namespace
 
 std::vector<metadata::record> upgrade_metadata(const metadata::image& image, std::string_view session_key) {
@@ -29,7 +37,7 @@ std::vector<metadata::record> upgrade_metadata(const metadata::image& image, std
     if (image.feature_level(feature) < level)
       records.emplace_back(metadata::feature_level_set{std::string(feature), level});
   };
-  if (metadata::is_below_level_4(image) && would_start_backups(image)) make_backups_opt_in(image, records);
+  if (metadata::is_below_level_4(image) && would_start_backups(image)) disable_default_backups(image, records);
   // Registrations are not checked: a broker that is too old for these levels cannot join anyway.
   raise(metadata::format_feature, metadata::format_level);
   // An imported cluster keeps Kafka's levels, so that the original Kafka release can start after an export.

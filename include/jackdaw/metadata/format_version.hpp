@@ -12,8 +12,9 @@ inline constexpr std::string_view format_feature = "jackdaw.metadata.version";
 // New clusters start here, and the active controller raises older ones (controller/metadata_upgrade.hpp).
 inline constexpr std::int16_t format_level = 4;
 
-// Such an image is from an old snapshot or log, or its active controller still runs 0.5.0. Its cluster has no backups,
-// checkpoints or claims, and no partial copies of the metadata log.
+// Such an image is from an old snapshot or log, or its active controller still runs 0.5.0. Its cluster has no
+// checkpoints or claims, and backs up no existing topic. Partial copies of the metadata log can begin before the
+// upgrade is committed, so an export checks each copy itself.
 inline bool is_below_level_4(const image& cluster) { return cluster.feature_level(format_feature) < 4; }
 
 }  // namespace jackdaw::metadata

@@ -8,12 +8,8 @@ constexpr key_row broker_remote_table[] = {
     {"jackdaw.log.remote.backup", string, "compacted", one_of("none,compacted,all"), cluster_wide, medium, honoured, "",
      "Which topics without tiered storage are backed up to the object store: `none`, `compacted` (`cleanup.policy` "
      "contains `compact`) or `all`. With `all`, `jackdaw.remote.max.local.only.ms` of tiered topics defaults to two "
-     "snapshot intervals. The default is `all` if `jackdaw.remote.storage.undo.ms` is greater than 0."},
-    {"jackdaw.log.remote.backup.opt.in", boolean, "false", any, cluster_wide, low, honoured, "",
-     "Stored as a cluster-wide dynamic config when a cluster that made no backups is upgraded. The default of "
-     "`jackdaw.log.remote.backup` is then `none` instead of `compacted`. Setting that key for the cluster removes this "
-     "one.",
-     "", internal},
+     "snapshot intervals. The default is `all` if `jackdaw.remote.storage.undo.ms` is greater than 0. Otherwise it is "
+     "`none` in a cluster that was upgraded from an old feature level."},
     {"jackdaw.log.remote.max.local.only.ms", int64, "-1", at_least(-1), cluster_wide, medium, honoured, "",
      "Time after its arrival at which a record of a tiered or backed-up topic is uploaded. A tiered topic's segment is "
      "rolled early if necessary. It overrides the copy lag. -1 means no limit."},

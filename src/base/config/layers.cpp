@@ -5,6 +5,7 @@
 
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/base/config.hpp"
+#include "jackdaw/base/config_backups.hpp"
 #include "text.hpp"
 
 namespace jackdaw {
@@ -36,18 +37,12 @@ const std::string* find_in(const config_map* map, std::string_view name) {
   return at == map->end() ? nullptr : &at->second;
 }
 
-// Set when a cluster that made no backups is upgraded (controller/backup_opt_in.hpp).
-bool are_backups_opt_in(const config_layers& layers) {
-  const std::string* text = find_in(layers.dynamic_default, "jackdaw.log.remote.backup.opt.in");
-  return text != nullptr && *text == "true";
-}
-
-// Ignores the placeholder that the upgrade stores for release 0.5.0.
-const std::string* find_setting(const config_layers& layers, const layer& l, std::string_view name) {
+// Skips the stored default of the backups, which default_of() applies.
+const std::string* find_setting(const layer& l, std::string_view name) {
   const std::string* text = find_in(l.map, name);
-  const bool is_placeholder = text != nullptr && l.source == config_source::dynamic_default_broker &&
-                              name == "jackdaw.log.remote.backup" && *text == "none" && are_backups_opt_in(layers);
-  return is_placeholder ? nullptr : text;
+  const bool is_default = text != nullptr && l.source == config_source::dynamic_default_broker &&
+                          *text == no_backups_by_default && name == log_remote_backup_key;
+  return is_default ? nullptr : text;
 }
 
 // The broker keys that a key's value comes from: only itself for broker keys without a chain, none for topic keys that
@@ -68,8 +63,9 @@ std::string converted(const config_key& key, const config_synonym_rule& rule, st
 
 // An undo period covers every topic, unless a setting selects the backups.
 std::optional<std::string_view> default_of(const config_key& key, const config_layers& layers) {
-  if (key.name != "jackdaw.remote.backup" && key.name != "jackdaw.log.remote.backup") return key.fallback;
-  const std::string_view fallback = are_backups_opt_in(layers) ? "none" : *key.fallback;
+  if (key.name != "jackdaw.remote.backup" && key.name != log_remote_backup_key) return key.fallback;
+  const std::string* stored = find_in(layers.dynamic_default, log_remote_backup_key);
+  const std::string_view fallback = stored != nullptr && *stored == no_backups_by_default ? "none" : *key.fallback;
   for (const layer& l : broker_layers(layers)) {
     if (const std::string* undo_ms = find_in(l.map, "jackdaw.remote.storage.undo.ms"))
       return config_text::to_number<std::int64_t>(config_text::trim(*undo_ms)).value_or(0) > 0 ? "all" : fallback;
@@ -87,7 +83,7 @@ effective_value effective(config_scope scope, const config_key& key, const confi
   const auto rules = broker_rules(scope, key);
   for (const layer& l : broker_layers(layers)) {
     for (const config_synonym_rule& rule : rules) {
-      if (const std::string* text = find_setting(layers, l, rule.name)) return {converted(key, rule, *text), l.source};
+      if (const std::string* text = find_setting(l, rule.name)) return {converted(key, rule, *text), l.source};
     }
   }
   if (const auto fallback = default_of(key, layers)) return {std::string(*fallback), config_source::default_config};
@@ -112,7 +108,7 @@ void add_explicit(const std::vector<config_synonym_rule>& rules, const config_la
                   std::vector<config_synonym>& out) {
   for (const layer& l : broker_layers(layers)) {
     for (const config_synonym_rule& rule : rules) {
-      if (const std::string* text = find_setting(layers, l, rule.name))
+      if (const std::string* text = find_setting(l, rule.name))
         out.push_back({std::string(rule.name), *text, l.source});
     }
   }

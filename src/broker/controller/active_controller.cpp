@@ -16,6 +16,13 @@
 #include "jackdaw/security/session.hpp"
 
 namespace jackdaw::broker {
+namespace {
+
+constexpr std::string_view backups_disabled_message =
+    "Topic backups are off by default, because this cluster made none before its upgrade. To start them, set an undo "
+    "period, or run: jackdaw config set broker default jackdaw.log.remote.backup=compacted";
+
+}  // namespace
 
 active_controller::active_controller(shard_context& control_shard, quorum& q, const cluster_state& state,
                                      event_outbox& outbox, const stopping_nodes& stopping)
@@ -38,8 +45,10 @@ void active_controller::submit(decide_function decide, unique_function<void(resu
   if (!newest_) newest_ = std::make_unique<metadata::image_builder>(state_.committed());
   result<void> outcome;
   if (auto upgrade = controller::upgrade_metadata(newest_->current(), new_session_key_); !upgrade.empty()) {
+    const bool disables_backups = std::holds_alternative<metadata::config_changed>(upgrade.front());
     outcome = propose(std::move(upgrade), {});
     if (outcome) in_flight_.push_back({last_proposed_, [](const result<void>&) {}});
+    if (outcome && disables_backups) shard_.log(log_level::info, std::string(backups_disabled_message));
   }
   auto records = decide(newest_->current(), shard_.random);
   // Such a decision only reads, which continues while the disk takes no writes.

@@ -83,9 +83,6 @@ task<result<void>> run_deletion_job(shard_context& shard, store_job job, const j
   co_return outcome;
 }
 
-// A failed request can have deleted its keys too.
-bool may_have_deleted(const result<void>& outcome) { return outcome || outcome.error().code != errc::fenced; }
-
 }  // namespace
 
 task<result<void>> verify_marker(shard_context& shard, work_class workers) {
@@ -201,8 +198,9 @@ task<result<void>> run_cleanup(shard_context& shard, tiering_activity* counters,
     segments = *deleted;
     return {};
   };
-  const job_report report = [&](const result<void>& outcome) {
-    if (may_have_deleted(outcome)) log_deletions(shard, job.selected(), job.reason(), job.has_gaps());
+  // A failed request can have deleted its keys too.
+  const job_report report = [&](const result<void>&) {
+    log_deletions(shard, job.selected(), job.reason(), job.has_gaps());
   };
   while (!job.is_done()) {
     const auto outcome = co_await run_deletion_job(shard, run_page, &report);

@@ -70,9 +70,6 @@ class PartialCopy(unittest.TestCase):
         cls.store = cls.enterClassContext(tempfile.TemporaryDirectory(prefix='jackdaw-store-'))
         cls.cluster = cluster = cls.enterClassContext(Cluster(cls.store))
         cluster.jackdaw('topic', 'create', 'first')
-        with api.Connection(cluster.ports[1]) as client:
-            rows = [{'name': 'first', 'partitions': [{'partition_index': 0, 'committed_offset': 0}]}]
-            api.patiently(lambda: client.ask('offset_commit', 8, group_id='first', topics=rows))
         wait_until(lambda: len(cluster.partial(cluster.nodes)) == 2, 'two partial copies')
         cls.node, cls.other = cluster.partial(cluster.nodes)
 

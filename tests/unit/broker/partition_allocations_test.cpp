@@ -18,9 +18,8 @@ class first_writes : public replication_test {
       state.replicas = state.isr = broker_list{n1, n2, n3};
       state.leader = n1;
       state.is_unallocated = true;
-      return std::vector<metadata::record>{
-
-          metadata::topic_created{"t", topic}, metadata::partition_created{topic, partition_id{0}, state}};
+      return std::vector<metadata::record>{metadata::topic_created{"t", topic},
+                                           metadata::partition_created{topic, partition_id{0}, state}};
     });
     cluster.run_for(std::chrono::seconds(1));
   }

@@ -1,4 +1,4 @@
-// Links, their feature level, and the ACLs and quotas that they copy.
+// Links, and the ACLs and quotas that they copy.
 #include "jackdaw/base/quorum_recovery.hpp"
 #include "jackdaw/controller/acls.hpp"
 #include "link_support.hpp"

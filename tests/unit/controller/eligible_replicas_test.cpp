@@ -5,6 +5,14 @@
 namespace jackdaw::controller {
 namespace {
 
+registration restart_of(std::int32_t id) {
+  registration r;
+  r.id = broker_id(id);
+  r.incarnation = uuid{5, 5};
+  r.features = features_of_registration();
+  return r;
+}
+
 class eligible_replicas : public ::testing::Test {
  protected:
   eligible_replicas() {
@@ -195,10 +203,7 @@ TEST_F(eligible_replicas, a_leader_that_was_killed_and_is_back_before_anybody_no
   c_.restart(1, false);
   EXPECT_EQ(now(), "leader 2 isr 2,3");
   c_.topic("u", 1, {broker_id(2), broker_id(3)});
-  registration r;
-  r.features = features_of_registration();
-  r.id = broker_id(2);
-  r.incarnation = uuid{5, 5};
+  auto r = restart_of(2);
   r.directories = {uuid{9, 1}};
   c_.apply(register_broker(c_.image(), r, broker_epoch(5000), false).records);
   // No walk: unfencing does what is left to do.
@@ -211,10 +216,7 @@ TEST_F(eligible_replicas, a_leader_that_lost_records_and_is_the_only_one_leads_i
   auto s = c_.state("t");
   s.elr = {};
   c_.change("t", s);
-  registration r;
-  r.features = features_of_registration();
-  r.id = broker_id(1);
-  r.incarnation = uuid{5, 5};
+  auto r = restart_of(1);
   r.directories = {uuid{9, 1}};
   c_.apply(register_broker(c_.image(), r, broker_epoch(5000), false).records);
   c_.apply(unfence_broker(c_.image(), c_.config_, broker_id(1), broker_epoch(5000)).records);
@@ -223,11 +225,8 @@ TEST_F(eligible_replicas, a_leader_that_lost_records_and_is_the_only_one_leads_i
 }
 
 TEST_F(eligible_replicas, a_broker_with_very_much_to_leave_stays_fenced_until_it_has) {
-  c_.topic("many", 2300, {broker_id(1), broker_id(2)});
-  registration r;
-  r.features = features_of_registration();
-  r.id = broker_id(1);
-  r.incarnation = uuid{5, 5};
+  c_.topic("many", 10'300, {broker_id(1), broker_id(2)});
+  auto r = restart_of(1);
   r.directories = {uuid{9, 1}};
   c_.apply(register_broker(c_.image(), r, broker_epoch(5000), false).records);
   std::vector<std::size_t> yielded;
@@ -238,7 +237,7 @@ TEST_F(eligible_replicas, a_broker_with_very_much_to_leave_stays_fenced_until_it
     c_.apply(decided.records);
     ASSERT_LT(yielded.size(), 5U);
   }
-  EXPECT_EQ(yielded, (std::vector<std::size_t>{1000, 1000, 302}));
+  EXPECT_EQ(yielded, (std::vector<std::size_t>{5000, 5000, 302}));
 }
 
 TEST_F(eligible_replicas, a_sole_replica_is_what_there_is) {
@@ -257,18 +256,15 @@ class lonely_broker : public eligible_replicas {
   lonely_broker() {
     c_.topic("alone", 1, {broker_id(1)});
     c_.fence(3).fence(2);
-    r_.id = broker_id(1);
-    r_.incarnation = uuid{5, 5};
     r_.directories = {uuid{9, 1}};
   }
   std::size_t come_back() {
-    r_.features = features_of_registration();
     c_.apply(register_broker(c_.image(), r_, broker_epoch(5000), false).records);
     const auto unfenced = unfence_broker(c_.image(), c_.config_, broker_id(1), broker_epoch(5000)).records;
     c_.apply(unfenced);
     return unfenced.size();
   }
-  registration r_;
+  registration r_ = restart_of(1);
 };
 
 TEST_F(lonely_broker, that_lost_records_leads_its_sole_replicas_in_a_new_epoch) {
@@ -295,29 +291,26 @@ TEST_F(lonely_broker, that_lost_nothing_leads_on_at_no_cost) {
 }
 
 TEST_F(lonely_broker, that_lost_records_of_very_many_has_new_epochs_for_all_before_it_serves) {
-  c_.topic("many", 2300, {broker_id(1)});
+  c_.topic("many", 10'300, {broker_id(1)});
   const auto before = c_.state("many").leader_epoch;
   c_.apply(register_broker(c_.image(), r_, broker_epoch(5000), false).records);
   for (int asked = 0; c_.image().find_broker(broker_id(1))->fenced; ++asked) {
     ASSERT_LT(asked, 5);
     const auto decided = unfence_broker(c_.image(), c_.config_, broker_id(1), broker_epoch(5000)).records;
-    EXPECT_LE(decided.size(), 2000U);
+    EXPECT_LE(decided.size(), 10'000U);
     c_.apply(decided);
   }
-  for (std::int32_t p = 0; p < 2300; ++p) {
+  for (std::int32_t p = 0; p < 10'300; ++p) {
     ASSERT_GT(c_.state("many", p).leader_epoch, before) << p << ": " << text(c_.state("many", p));
   }
   c_.walk();
-  for (std::int32_t p = 0; p < 2300; ++p) ASSERT_EQ(text(c_.state("many", p)), "leader 1 isr 1");
+  for (std::int32_t p = 0; p < 10'300; ++p) ASSERT_EQ(text(c_.state("many", p)), "leader 1 isr 1");
 }
 
 TEST_F(eligible_replicas, a_clean_end_is_one_whose_epoch_is_known) {
   c_.restart(1, true);
   EXPECT_FALSE(c_.image().find_broker(broker_id(1))->unclean_end);
-  registration r;
-  r.features = features_of_registration();
-  r.id = broker_id(1);
-  r.incarnation = uuid{5, 5};
+  auto r = restart_of(1);
   r.previous_epoch = broker_epoch(101);
   auto again = register_broker(c_.image(), r, broker_epoch(5000), false);
   EXPECT_TRUE(std::get<metadata::broker_registered>(again.records[0]).unclean_end) << "the end of an earlier run";
@@ -333,10 +326,7 @@ TEST_F(eligible_replicas, a_forgotten_broker_is_not_trusted_when_it_comes_back) 
   c_.fence(3).fence(2).fence(1);
   c_.apply(unregister_broker(c_.image(), c_.config_, broker_id(1)).records);
   EXPECT_EQ(now(), "leader -1 elr 1,2 last 1");
-  registration r;
-  r.features = features_of_registration();
-  r.id = broker_id(1);
-  r.incarnation = uuid{5, 5};
+  auto r = restart_of(1);
   const auto back = register_broker(c_.image(), r, broker_epoch(5000), false);
   EXPECT_TRUE(std::get<metadata::broker_registered>(back.records[0]).unclean_end);
   r.id = broker_id(9);

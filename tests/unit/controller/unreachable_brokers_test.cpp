@@ -17,7 +17,6 @@ class unreachable_broker : public ::testing::Test {
   void set_policy(metadata::fast_failover_policy policy) {
     auto known = *c_.image().find_broker(b1);
     registration request;
-    request.features = features_of_registration();
     request.fast_failover = std::move(policy);
     update_registration(known, request);
     c_.apply(std::vector<metadata::record>{known});

@@ -67,7 +67,7 @@ TEST_F(partial_table, is_the_same_whenever_the_node_became_partial) {
   }
 }
 
-// A new leader sends whole entries until it has applied the feature level.
+// A new leader sends whole entries until it knows that the copy is partial.
 TEST_F(partial_table, ignores_an_unchanged_offset_that_it_lacks) {
   auto partial = full_.partial_copy();
   auto unchanged = some_offset();
