@@ -60,6 +60,16 @@ bool is_plain_heartbeat(const Answer& a) {
   }
 }
 
+// The broker retries for a client that does not. A resent EndTxn can find its markers still being written.
+inline bool may_resend(request& r, protocol::error_code error) {
+  const auto& stamp = r.fencing().stamp;
+  const bool is_never_retried = stamp && stamp->is_never_retried;
+  if (error == protocol::error_code::concurrent_transactions)
+    return is_never_retried && r.api().key == protocol::api_key::end_txn;
+  return error == protocol::error_code::not_coordinator &&
+         (is_never_retried || r.home().find_api(static_cast<std::int16_t>(r.api().key))->is_repeatable);
+}
+
 // On shard 0. Calls `done` with the answer once the leadership is confirmed, with no_coordinator() if it is lost first,
 // or with nothing if the request was not executed.
 template <class Answer, class Ask, class Done>
@@ -88,9 +98,7 @@ void ask_confirmed(shard_state& control_shard, request& r, Ask& ask, Done done) 
 template <class Answer, class Ask, class Reply>
 void ask_coordinator(request_ptr r, Ask ask, Reply reply) {
   static constexpr auto finish = [](request_ptr it, Reply& answer_it, std::optional<Answer>& answer) {
-    const bool may_repeat = !answer || (error_of(*answer) == protocol::error_code::not_coordinator &&
-                                        it->home().find_api(static_cast<std::int16_t>(it->api().key))->is_repeatable);
-    if (may_repeat && it->can_requeue()) return request::requeue(std::move(it));
+    if ((!answer || may_resend(*it, error_of(*answer))) && it->can_requeue()) return request::requeue(std::move(it));
     if (!answer) answer = no_coordinator<Answer>();
     give_reply(std::move(it), answer_it, *answer);
   };

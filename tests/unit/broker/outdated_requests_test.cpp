@@ -1,6 +1,7 @@
 // Requests that arrive after their client has moved to another broker, and responses of a replaced controller.
 #include "forwarding_fixture.hpp"
 #include "jackdaw/protocol/messages/add_offsets_to_txn.hpp"
+#include "jackdaw/protocol/messages/add_partitions_to_txn.hpp"
 #include "jackdaw/protocol/messages/end_txn.hpp"
 #include "jackdaw/protocol/messages/init_producer_id.hpp"
 #include "jackdaw/protocol/messages/list_groups.hpp"
@@ -29,6 +30,10 @@ class outdated_requests : public forwarding {
   void commit_at(broker_id at, std::int64_t next) {
     const auto response = ask<protocol::offset_commit_response>(at, 0, 8, commit("g", "t", next));
     EXPECT_EQ(response->body.topics.at(0).partitions.at(0).error_code, error_code::none);
+  }
+  metadata::transaction_state stored_state() {
+    const auto* stored = cluster.state(*leader()).groups()->groups().committed().transactions().find("tx");
+    return stored != nullptr ? stored->state : metadata::transaction_state::empty;
   }
   void wait() { cluster.run_for(std::chrono::seconds(2)); }
 
@@ -64,9 +69,21 @@ TEST_F(kafkajs_transaction, completes_at_a_broker_that_is_shutting_down) {
   EXPECT_EQ(end_at(far), error_code::none);
 }
 
-TEST_F(kafkajs_transaction, completes_if_the_controller_crashes) {
+TEST_F(kafkajs_transaction, completes_if_the_controller_crashes_before_the_markers_are_written) {
+  auto topic = create("t", -1);
+  topic.topics[0].replication_factor = -1;
+  topic.topics[0].assignments.emplace_back().broker_ids = {near};
+  ask<protocol::create_topics_response>(far, 0, 7, topic);
   ASSERT_NO_FATAL_FAILURE(begin_first());
+  protocol::add_partitions_to_txn_request add;
+  add.v3_and_below_transactional_id = "tx";
+  add.v3_and_below_producer_id = end.producer_id.value();
+  add.v3_and_below_producer_epoch = end.producer_epoch.value();
+  add.v3_and_below_topics.emplace_back().name = "t";
+  add.v3_and_below_topics.back().partitions.emplace_back(0);
+  ask<protocol::add_partitions_to_txn_response>(far, 0, version, add);
   const auto response = client.send<protocol::end_txn_response>(far, 0, version, end);
+  ASSERT_TRUE(cluster.run_until([&] { return stored_state() == metadata::transaction_state::prepare_commit; }));
   cluster.kill(*leader(), crash_kind::process);
   ASSERT_TRUE(cluster.run_until([&] { return response->arrived; }));
   EXPECT_EQ(response->body.error_code, error_code::none);
@@ -80,9 +97,7 @@ TEST_F(outdated_requests, a_late_end_txn_does_not_commit_the_next_transaction) {
   wait();
   ASSERT_EQ(begin_at(near), error_code::none);
   EXPECT_EQ(end_at(far), error_code::not_coordinator);
-  const auto* stored = cluster.state(*leader()).groups()->groups().committed().transactions().find("tx");
-  ASSERT_NE(stored, nullptr);
-  EXPECT_EQ(stored->state, metadata::transaction_state::ongoing);
+  EXPECT_EQ(stored_state(), metadata::transaction_state::ongoing);
 }
 
 TEST_F(outdated_requests, a_late_commit_from_a_closed_connection_does_not_rewind_the_group) {
