@@ -129,12 +129,22 @@ http_access http_access_of(const broker_config& config, const std::vector<listen
   return access;
 }
 
-bool ignores_inter_broker_certificates(const broker_config& config, const listener_config& endpoint,
-                                       const http_access& access) {
+std::string fix_for_inter_broker_certificates(const broker_config& config, const listener_config& endpoint,
+                                              const http_access& access) {
+  const auto has_mtls = [&config](const listener_config& l) { return effective_client_auth(config, l) != "none"; };
+  const auto is_two_factor = [&config](const listener_config& l) {
+    return has_sasl(l.security) && effective_client_auth(config, l) == "required";
+  };
   const auto l = std::ranges::find(config.listeners, config.inter_broker_listener, &listener_config::name);
-  const bool has_mtls =
-      l != config.listeners.end() && !has_sasl(l->security) && effective_client_auth(config, *l) != "none";
-  return has_mtls && effective_client_auth(config, endpoint) != "none" && !access.accepts_certificates();
+  if (l == config.listeners.end() || has_sasl(l->security) || !has_mtls(*l) || !has_mtls(endpoint)) return {};
+  if (access.accepts_certificates() || std::ranges::any_of(config.listeners, is_two_factor) ||
+      has_own_setting(config, *l, "ssl.principal.mapping.rules"))
+    return {};
+  // Any other value or truststore would admit more clients.
+  const auto prefix = listener_prefix(endpoint.name);
+  if (has_own_truststore(config, *l))
+    return "Copy " + listener_prefix(l->name) + "ssl.truststore.* to " + prefix + "ssl.truststore.*";
+  return "Set " + prefix + "ssl.client.auth=" + effective_client_auth(config, endpoint);
 }
 
 }  // namespace jackdaw::app

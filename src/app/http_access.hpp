@@ -31,9 +31,10 @@ struct http_access {
 // `endpoint` is one of the lists of HTTP listeners in `config`.
 http_access http_access_of(const broker_config& config, const std::vector<listener_config>& endpoint);
 
-// Whether the endpoint requests certificates, but one that the inter-broker listener accepts gets no principal there.
-bool ignores_inter_broker_certificates(const broker_config& config, const listener_config& endpoint,
-                                       const http_access& access);
+// How to give the inter-broker listener's certificates the principal at this endpoint that they had up to 0.5.0. Empty
+// if they have one, or had none.
+std::string fix_for_inter_broker_certificates(const broker_config& config, const listener_config& endpoint,
+                                              const http_access& access);
 
 bool needs_console_sign_in(const broker_config& config);
 // The registry can delete schemas, so it requires credentials whenever a console at its address would.

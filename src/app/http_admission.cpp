@@ -69,8 +69,22 @@ http_admission::caller_handler http_admission::unless_brokers_authenticate(calle
   };
 }
 
+// The broker would reject the request too, but with an error that clients retry.
+http_admission::caller_handler http_admission::unless_rejected(caller_handler answer) const {
+  return [this, answer = std::move(answer)](const broker::outside_caller& requester, http::request asked,
+                                            http::responder respond) {
+    if (requester.legacy_name.empty()) return answer(requester, std::move(asked), std::move(respond));
+    host_.run_at(shard_id_,
+                 [this, answer, requester, asked = std::move(asked), respond = std::move(respond)]() mutable {
+                   const auto why = broker::rejection_of(logins_->shard(), requester);
+                   if (!why.empty()) return respond(login_refusal(why));
+                   answer(requester, std::move(asked), std::move(respond));
+                 });
+  };
+}
+
 http::handler http_admission::for_callers(caller_handler handler, audit::access_path path) const {
-  return [this, path, handler = std::move(handler)](http::request asked, http::responder respond) {
+  return [this, path, handler = unless_rejected(std::move(handler))](http::request asked, http::responder respond) {
     const auto* node = node_.load();
     if (node == nullptr) return respond(not_serving());
     if (are_truststores_stale_ && !asked.certificate_subject.empty()) {

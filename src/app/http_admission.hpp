@@ -42,6 +42,7 @@ class http_admission {
                             caller_handler answer) const;
   // The listeners of a dedicated controller do not show whether the cluster's clients must authenticate.
   caller_handler unless_brokers_authenticate(caller_handler answer) const;
+  caller_handler unless_rejected(caller_handler answer) const;
   void check(broker::node& node, security::http_credentials given, std::string address,
              http_logins::outcome_function done) const;
 

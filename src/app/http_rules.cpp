@@ -7,7 +7,6 @@
 #include <set>
 #include <utility>
 
-#include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/broker/proof.hpp"
 #include "listener_addresses.hpp"
 
@@ -81,14 +80,13 @@ result<http_rules> http_rules_of(const broker_config& config, const std::vector<
   rules.has_logins = requires_credentials(config, l);
   // jackdaw.http.allow.anonymous is meant for metrics and the registry, and must not open the console.
   if (l.name == "CONSOLE") rules.allows_anonymous = false;
-  // Up to 0.5.0, such a certificate had a principal. As an anonymous client, it would escape its DENY ACLs.
-  const bool serves_anonymous = !rules.has_logins || rules.allows_anonymous;
-  if (l.name != "CONSOLE" && serves_anonymous && ignores_inter_broker_certificates(config, l, rules.access)) {
+  // As anonymous clients, their owners would escape their DENY ACLs.
+  if (const auto fix = fix_for_inter_broker_certificates(config, l, rules.access);
+      !fix.empty() && config.is_authorization_enforced && rules.allows_anonymous) {
     return fail(errc::invalid_argument,
-                fmt::format("Client certificates would be ignored: {} requests them, but no client listener uses mTLS, "
-                            "so their owners would be anonymous. To authenticate them, set {}ssl.client.auth to "
-                            "required or requested. To request none, set it to none",
-                            url_of(l), listener_prefix(l.name)));
+                fmt::format("Client certificates would be ignored: {} requests them and allows anonymous clients, but "
+                            "only the inter-broker listener uses mTLS, so no ACL for a certificate would apply. {}",
+                            url_of(l), fix));
   }
   constexpr std::string_view key = "ssl.principal.mapping.rules";
   auto own = security::principal_mapping::parse(value_of_listener(config, l.name, key).text());
@@ -137,8 +135,11 @@ http_greeting greet(const http_rules& rules, const http::request& asked) {
     return std::move(*credentials);
   }
   if (auto greeting = greet_certificate(rules, asked)) return std::move(*greeting);
-  if (rules.has_logins && !rules.allows_anonymous)
-    return login_refusal("Authentication required: provide the name and password of a cluster user");
+  if (rules.has_logins && !rules.allows_anonymous) {
+    const auto* hint = asked.certificate_subject.empty() ? "" : ". A client certificate is not sufficient here";
+    return login_refusal(
+        fmt::format("Authentication required: provide the name and password of a cluster user{}", hint));
+  }
   broker::outside_caller requester;
   requester.address = asked.peer_address;
   return requester;

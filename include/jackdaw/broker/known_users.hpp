@@ -35,6 +35,8 @@ struct refused_login {
   std::string_view whom;    // "alice"; empty: the client didn't get so far
   std::string_view reason;  // without secrets
 };
+// Why all requests of this authenticated caller are rejected. Empty if they are not.
+std::string rejection_of(broker::shard& shard, const outside_caller& requester);
 // Logs a refused login once, then only how often it came again.
 void tell_refused_login(broker::shard& shard, const refused_login& login);
 

@@ -46,7 +46,7 @@ std::string legacy_denies::rejection_of(const client& from) {
   if (shard_.observer) shard_.observer->authentication_failed(failure);
   shard_.refused_logins.tell(failure);
   // The client may not be authorized to see the ACL.
-  return "authentication failed: a DENY ACL names the legacy principal of this certificate; see the server log";
+  return "Authentication failed: a DENY ACL names the legacy principal of this certificate; see the server log";
 }
 
 void legacy_denies::check(connection& c) {

@@ -46,6 +46,10 @@ std::string session_key_of(broker::shard& shard) {
 
 metadata::image_ptr metadata_image_of(broker::shard& shard) { return shard.state().image; }
 
+std::string rejection_of(broker::shard& shard, const outside_caller& requester) {
+  return shard.state().legacy_denies.rejection_of(requester);
+}
+
 void tell_refused_login(broker::shard& shard, const refused_login& login) {
   if (const auto& observer = shard.state().observer) observer->authentication_failed(login);
   shard.state().refused_logins.tell(login);

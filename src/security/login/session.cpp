@@ -34,8 +34,7 @@ std::string derive_session_key(std::string_view process_secret) {
   return std::string(process_secret.substr(process_secret.size() / 2));
 }
 
-// ORIGIN.SUBJECT.ID.ISSUED.EXPIRES.[GROUPS.]SIGNATURE. Release 0.2.0 does not know GROUPS, so it computes another
-// signature and rejects such a cookie.
+// ORIGIN.SUBJECT.ID.ISSUED.EXPIRES.[GROUPS.]SIGNATURE.
 std::optional<session_claims> parse_session(std::string_view cookie) {
   std::array<std::string_view, 5> fields;
   for (auto& field : fields) {

@@ -252,6 +252,12 @@ class HttpCertificates(unittest.TestCase):
         with self.assertRaisesRegex(AssertionError, 'Client certificates would be ignored.*listener.name.registry.ssl.client.auth'):
             self.start(*settings, 'jackdaw.http.allow.anonymous=true', protocols=protocols)
 
+    def test_a_copy_of_the_inter_broker_truststore_admits_no_other_ca(self):
+        self.start(f'ssl.truststore.location={self.join("all.trust", "old.crt", "new.crt")}', self.trust('nodes', 'node', 'new'),
+                   self.trust('registry', 'node', 'new'), 'sasl.enabled.mechanisms=SCRAM-SHA-256', protocols='NODES:SSL,A:SASL_PLAINTEXT')
+        self.assertEqual([self.get(self.connect('registry', name))[0] for name in ('bob', 'alice')], [200, None])
+        self.assertIn(b'certificate is not sufficient', self.get(self.connect('http', 'bob'))[1])
+
     def password_statuses(self, *settings):
         """The registry's and then the metrics' statuses for a client, a node and a SCRAM user."""
         jaas = 'plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required'

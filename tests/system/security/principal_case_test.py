@@ -86,10 +86,9 @@ class PrincipalCase(unittest.TestCase):
         self.admin('acl add Émile describe --deny --topic t')
         wait_until(lambda: not self.is_served(connection), 'the rejection on an open connection')
         self.assertFalse(self.is_served(self.connect()))
-        self.assertEqual(self.get('http', '/metrics')[0], 403)
-        for endpoint, path in ('registry', '/subjects'), ('console', '/api/v1/topics'):
+        for endpoint, path, expected in ('http', '/metrics', 401), ('registry', '/subjects', 401), ('console', '/api/v1/topics', 502):
             status, body = self.get(endpoint, path)
-            self.assertGreaterEqual(status, 400, endpoint)
+            self.assertEqual(status, expected, body)
             self.assertIn('legacy principal', body)
         self.broker.said(r'Authentication failed: a DENY ACL names the legacy principal User:Émile \(DESCRIBE on LITERAL TOPIC t\)')
         self.assertIn('Émile', self.admin('acl list --user User:Émile'))

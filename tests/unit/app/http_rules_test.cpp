@@ -166,16 +166,20 @@ TEST(http_rules, the_inter_broker_listener_does_not_add_credentials) {
 
 TEST(http_rules, an_inter_broker_certificate_does_not_become_anonymous) {
   const auto problem = [](std::vector<std::string> more) {
-    more.emplace_back("jackdaw.http.listeners=https://:9644");
+    more.insert(more.begin(),
+                {"jackdaw.http.listeners=https://:9644", "jackdaw.http.allow.anonymous=true", authorizer});
     const auto config = config_with_protocols("CLIENTS:SASL_SSL,NODES:SSL", std::move(more));
     const auto rules = http_rules_of(config, config.http_listeners, {});
     return rules ? std::string() : rules.error().detail;
   };
-  const std::string anonymous = "jackdaw.http.allow.anonymous=true";
-  EXPECT_EQ(problem({}), "");
-  EXPECT_NE(problem({anonymous}).find("set listener.name.http.ssl.client.auth"), std::string::npos);
-  for (const std::string mode : {"none", "requested", "required"})
-    EXPECT_EQ(problem({anonymous, "listener.name.http.ssl.client.auth=" + mode}), "") << mode;
+  EXPECT_TRUE(problem({}).ends_with("Set listener.name.http.ssl.client.auth=required"));
+  EXPECT_TRUE(problem({"listener.name.nodes.ssl.truststore.location=/ca"})
+                  .ends_with("Copy listener.name.nodes.ssl.truststore.* to listener.name.http.ssl.truststore.*"));
+  for (const char* setting : {"listener.name.http.ssl.client.auth=required",
+                              "listener.name.http.ssl.truststore.location=/ca", "jackdaw.http.allow.anonymous=false",
+                              "authorizer.class.name=", "listener.name.clients.ssl.client.auth=required",
+                              "listener.name.nodes.ssl.principal.mapping.rules=RULE:.*/node/"})
+    EXPECT_EQ(problem({setting}), "") << setting;
 }
 
 TEST(http_rules, a_certificate_gets_only_a_principal_that_a_listener_gives_it) {

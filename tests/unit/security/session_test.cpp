@@ -73,7 +73,7 @@ TEST(console_session, fits_the_most_groups_and_resolves_them_by_the_current_acls
   const std::vector<std::string> unknown{""};
   EXPECT_EQ(names.resolve(signer, *builder.finish({}).after, signer.hash_groups(unknown)), unknown);
 
-  claims.group_hashes.clear();  // as release 0.2.0 parses the cookie
+  claims.group_hashes.clear();
   EXPECT_FALSE(signer.verify(cookie, claims, "stored"));
 }
 
