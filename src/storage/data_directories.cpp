@@ -102,6 +102,11 @@ const found_log* data_directories::find(const log::topic_partition& tp) const no
   return at == found_.end() ? nullptr : &at->second;
 }
 
+bool data_directories::has_vanished(const log::topic_partition& tp, const uuid& topic) const noexcept {
+  const auto [first, last] = vanished_.equal_range(tp);
+  return std::any_of(first, last, [&topic](const auto& entry) { return entry.second.speaks_of(topic); });
+}
+
 void data_directories::finish_deletions() const {
   for (std::size_t i = 0; i < directories_.size(); ++i) {
     if (is_failed(i)) continue;

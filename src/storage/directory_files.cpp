@@ -37,8 +37,9 @@ lock_file lock_file::decode(std::string_view text) {
   return lock;
 }
 
-std::string read_lock_text(log::disk& d, const std::string& directory) {
+result<std::string> read_lock_text(log::disk& d, const std::string& directory) {
   const auto bytes = log::read_whole(d, directory + lock_name, 1 << 16);
+  if (!bytes && bytes.error().code == errc::io) return bytes.error();
   return bytes ? std::string(as_text(*bytes)) : std::string();
 }
 
@@ -57,7 +58,7 @@ directory_list_file::directory_list_file(log::disk& d, const std::string& direct
 bool directory_list_file::store(const directory_list& list) {
   auto text = list.encode();
   if (text == stored_) return true;
-  if (is_frozen_ || !log::replace_file(disk_, path_, as_bytes(text), true)) return false;
+  if (!log::replace_file(disk_, path_, as_bytes(text), true)) return false;
   stored_ = std::move(text);
   return true;
 }

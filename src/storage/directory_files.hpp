@@ -27,8 +27,8 @@ struct lock_file {
   std::string encode() const;
   static lock_file decode(std::string_view text);
 };
-// Empty if the file is missing or unreadable: an operator removes it to accept a stale directory.
-std::string read_lock_text(log::disk& d, const std::string& directory);
+// Empty if the file is missing: an operator removes it to accept a stale directory. Only an I/O error is an error.
+result<std::string> read_lock_text(log::disk& d, const std::string& directory);
 // Writes in place, so it needs no disk space if only the epoch changes. After a failure the file is unchanged or empty.
 bool write_lock_text(log::disk& d, const std::string& directory, const std::string& text, bool is_durable);
 
@@ -38,8 +38,6 @@ class directory_list_file {
   // `stored` is the file's content.
   directory_list_file(log::disk& d, const std::string& directory, const std::optional<directory_list>& stored);
 
-  // From now on, store() fails for a list that has changed.
-  void freeze() noexcept { is_frozen_ = true; }
   // True if the file durably has this list.
   bool store(const directory_list& list);
   // Changes the registration of the stored `list`, and of the file in place and without a sync.
@@ -49,7 +47,6 @@ class directory_list_file {
   log::disk& disk_;
   std::string path_;
   std::string stored_;
-  bool is_frozen_ = false;
 };
 
 }  // namespace jackdaw::storage

@@ -43,6 +43,7 @@ std::string directory_list::encode() const {
   auto text = fmt::format("{}{}cluster.id={}\n", directory_list_header, encode_registration(registration), cluster_id);
   if (has_metadata_log) text += "metadata.log=yes\n";
   if (is_formatted) text += "formatted=yes\n";
+  if (is_incomplete) text += "incomplete=yes\n";
   if (has_unreported_loss) text += "lacks.more=yes\n";
   for (const auto& entry : entries) {
     text += fmt::format("directory.id={}\nstate={}\npath={}\n", to_string(entry.id),
@@ -65,6 +66,7 @@ result<directory_list> directory_list::decode(std::string_view text) {
     if (key == "cluster.id") list.cluster_id = value;
     if (key == "metadata.log") list.has_metadata_log = value == "yes";
     if (key == "formatted") list.is_formatted = value == "yes";
+    if (key == "incomplete") list.is_incomplete = value == "yes";
     if (key == "lacks.more") list.has_unreported_loss = value == "yes";
     if (key == "directory.id") {
       const auto id = parse_uuid(value);

@@ -39,6 +39,7 @@ struct directory_list {
   // An operator has formatted the metadata directory, which also holds partitions. If the node had no other directory,
   // its logs are permanently lost.
   bool is_formatted = false;
+  bool is_incomplete = false;        // the file was lost, and a directory has been offline at every startup since
   bool has_unreported_loss = false;  // a directory has gone missing since the last registration
   broker_epoch registration{};       // the last one that all lock files have
   bool operator==(const directory_list&) const = default;

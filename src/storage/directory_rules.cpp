@@ -35,7 +35,7 @@ struct located_node : surveyed_node {
   const listed_directory* entry_of(const directory_facts& d) const {
     return d.meta ? list.find(d.meta->directory_id) : nullptr;
   }
-  bool has_lost_list() const { return list.entries.empty() && metadata.has_metadata_log; }
+  bool has_lost_list() const { return list.is_incomplete || (list.entries.empty() && metadata.has_metadata_log); }
   // The node expects the directory, and no path has it.
   bool misses(const listed_directory& entry) const {
     return entry.state != directory_state::given_up && find(entry.id) == nullptr;
@@ -151,10 +151,18 @@ fault is_unmounted(const located_node& node, const directory_facts& d) {
       node.list.entries, [&node](const auto& entry) { return node.misses(entry) && !node.has_replacement(entry); });
   const auto mount_points = std::ranges::count_if(
       node.all, [&node](const auto& one) { return one.is_empty() && node.misses_one_at(one.path); });
-  if (!node.has_lost_list() && !node.misses_one_at(d.path) && missing == mount_points) return std::nullopt;
+  if (!node.misses_one_at(d.path) && missing == mount_points) return std::nullopt;
   return fail(errc::io, d.path +
                             " is empty, but this node had another data directory: mount the disk that has it. If it is "
                             "permanently lost, run `jackdaw storage format --ignore-formatted` to create a new one");
+}
+
+fault may_be_unmounted(const located_node& node, const directory_facts& d) {
+  if (!d.is_empty() || !node.has_lost_list()) return std::nullopt;
+  return fail(errc::io, d.path +
+                            " is empty, and this node has no complete list of its data directories: mount the disk "
+                            "that has it. If it is new or permanently lost, run `jackdaw storage format "
+                            "--ignore-formatted`");
 }
 
 // Its data was moved to a disk that is not mounted, or it was restored from a copy.
@@ -173,7 +181,7 @@ fault is_stale(const located_node& node, const directory_facts& d) {
 constexpr std::array identity_rules{has_invalid_identity, is_duplicate, has_lost_identity};
 constexpr std::array fatal_rules{has_other_history, is_newer_than_metadata, is_unreadable_metadata, is_foreign,
                                  has_unreachable_partition};
-constexpr std::array offline_rules{is_unreadable, is_replaced, is_unmounted, is_stale};
+constexpr std::array offline_rules{is_unreadable, is_replaced, is_unmounted, may_be_unmounted, is_stale};
 
 template <class Rules, class Node>
 fault first_fault(const Rules& rules, const Node& node, std::span<const directory_facts> directories) {
@@ -207,6 +215,7 @@ directory_list next_list(const located_node& node, const std::string& cluster_id
   for (auto& entry : list.entries) entry = next_entry(node, entry);
   list.has_metadata_log = list.has_metadata_log || node.metadata.has_metadata_log;
   list.is_formatted = list.is_formatted || (node.metadata.is_formatted() && node.is_in_log_dirs(node.metadata));
+  list.is_incomplete = node.has_lost_list();
   list.has_unreported_loss = has_unreported_loss(node.list, list);
   return list;
 }
@@ -230,7 +239,6 @@ result<startup_plan> plan_of(const located_node& node, random_source& random) {
   if (!cluster_id) return cluster_id.error();
   plan.cluster_id = *cluster_id;
   plan.list = next_list(node, plan.cluster_id);
-  plan.has_lost_list = node.has_lost_list();
   for (const auto& d : node.all) {
     // A node cannot start without its metadata directory. The list has its fault, so the registration reports a loss.
     if (&d == &node.metadata) {

@@ -24,7 +24,6 @@ struct startup_plan {
   uuid metadata_id{};
   std::vector<directory_plan> directories{};  // in the order of the survey
   directory_list list{};                      // without the directories that are used for the first time
-  bool has_lost_list = false;                 // the node has a metadata log, but cannot tell which directories it had
 };
 
 // An error ends the startup, and says how to continue.

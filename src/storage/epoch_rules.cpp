@@ -39,6 +39,7 @@ bool had_state(const directory_list& list, const uuid& id, directory_state state
 }  // namespace
 
 bool has_unreported_loss(const directory_list& before, const directory_list& now) {
+  if (now.is_incomplete && (!before.is_incomplete || before.has_unreported_loss)) return true;
   return std::ranges::any_of(now.entries, [&before](const auto& entry) {
     return entry.state != directory_state::in_use &&
            (before.has_unreported_loss || had_state(before, entry.id, directory_state::in_use));
@@ -52,6 +53,7 @@ directory_list complete_list(const directory_list& before, directory_list planne
     if (d.is_online && planned.find(d.id) == nullptr) planned.entries.push_back({d.id, d.path});
   }
   if (planned.find(metadata.id) == nullptr) planned.entries.push_back(metadata);
+  if (std::ranges::all_of(opened, &opened_directory::is_online)) planned.is_incomplete = false;
   planned.has_unreported_loss = has_unreported_loss(before, planned);
   return planned;
 }
@@ -62,7 +64,7 @@ node_history decide_history(const directory_list& before, const directory_list& 
   // A missing directory may have had records with which this broker was in sync.
   if (!now.has_unreported_loss) epochs.previous = epochs.clean_shutdown;
   for (const auto& d : opened) epochs.last_registration = std::max(epochs.last_registration, d.registration);
-  missing_directories missing;
+  missing_directories missing{.has_away = now.is_incomplete, .may_have_replicas = now.is_incomplete};
   for (const auto& entry : now.entries) {
     if (entry.state == directory_state::in_use) continue;
     if (entry.state == directory_state::given_up) missing.given_up.push_back(entry.id);

@@ -58,10 +58,14 @@ log::orphan_reason reason_of_orphan(const std::optional<uuid>& id) {
 
 // Nothing unless this broker may have had records of the topic that now has the log's name.
 std::optional<log::checkpointed> expected_end(const metadata::image& image, const log::topic_partition& tp,
-                                              const found_log& found, broker_id self) {
+                                              const found_log& found, fate what, broker_id self) {
+  if (what == fate::stays) return std::nullopt;
   const auto* topic = image.find_topic(tp.topic);
   if (!has_replica(topic, tp.partition, self) || topic->partition(tp.partition).is_unallocated) return std::nullopt;
   if (!found.may_have_records_of(topic->id())) return std::nullopt;
+  // A deleted topic's log is normal after a topic was recreated, unless a checkpoint has records of the new topic.
+  const bool had_records = found.high_watermark.topic == topic->id() && found.high_watermark.value > offset{0};
+  if (what == fate::removed && !had_records) return std::nullopt;
   return log::checkpointed{found.high_watermark.value, topic->id()};
 }
 
@@ -111,6 +115,7 @@ reconciliation data_directories::reconcile(const metadata::image& image,
     const auto path = directory.partition_path(tp);
     const auto id = log::topic_id_of(disk_, path);
     const auto what = fate_of(image, ids, tp, id, self);
+    if (const auto end = expected_end(image, tp, found, what, self)) vanished_.emplace(tp, *end);
     if (what == fate::removed && predates_recovery(disk_, path, image.find_partition(*id, tp.partition))) {
       set_aside(out, found.directory, path, tp, log::orphan_reason::quorum_recovery, now);
       return true;
@@ -119,7 +124,6 @@ reconciliation data_directories::reconcile(const metadata::image& image,
         rename_log(out, found.directory, path, removed_path(disk_, directory, tp, now, unique)))
       out.removed.push_back(tp);
     if (what != fate::orphan) return what != fate::stays;
-    if (const auto end = expected_end(image, tp, found, self)) vanished_.emplace(tp, *end);
     set_aside(out, found.directory, path, tp, reason_of_orphan(id), now);
     return true;
   });
@@ -257,7 +261,8 @@ void data_directories::forget_checkpoints(const metadata::image& image, broker_i
       for (const auto& [tp, row] : rows->written()) {
         if (tp.topic == metadata_topic || is_here(image, tp, row, self) || is_orphan(tp)) continue;
         rows->remove(tp, row.topic);
-        vanished_.erase(tp);
+        for (auto [at, last] = vanished_.equal_range(tp); at != last;)
+          at = at->second.topic == row.topic ? vanished_.erase(at) : std::next(at);
       }
     }
   }

@@ -17,9 +17,11 @@ bool registration_writer::record_startup() {
   auto& disk = directories_.disk();
   const auto& path = directories_.metadata_directory();
   // It may have been one of log.dirs. Its epoch is no longer updated, and would make it look stale.
-  if (!directories_.find_directory(path) &&
-      lock_file::decode(read_lock_text(disk, path)).registration != broker_epoch{})
-    write_lock_text(disk, path, lock_file{{}, path}.encode(), true);
+  if (!directories_.find_directory(path)) {
+    const auto text = read_lock_text(disk, path);
+    if (text && lock_file::decode(*text).registration != broker_epoch{})
+      write_lock_text(disk, path, lock_file{{}, path}.encode(), true);
+  }
   return write(directories_.epochs().clean_shutdown.value_or(broker_epoch{}), false).list;
 }
 

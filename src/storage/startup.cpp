@@ -22,6 +22,7 @@ class startup {
 
  private:
   result<std::unique_ptr<log::log_directory>> lock(std::size_t i) const;
+  result<void> check_list_unchanged(const std::optional<directory_list>& surveyed) const;
   result<void> open_log_dir(std::size_t i);
   result<void> add_log_dir(std::unique_ptr<log::log_directory> directory);
   void add_log(const log::topic_partition& tp, const found_log& found);
@@ -51,14 +52,15 @@ result<std::unique_ptr<data_directories>> data_directories::open(log::disk& d, c
 result<void> startup::apply() {
   auto metadata = lock(plan_.metadata_index);
   if (!metadata) return metadata.error();
-  const auto stored = read_directory_list(out_.disk_, metadata_.path);
-  if (!stored) return stored.error();
-  if (*stored != (metadata_.has_list_file ? std::optional(*metadata_.list) : std::nullopt))
-    return fail(errc::busy, "Data directory changed during startup: another process has used " + metadata_.path +
-                                ". Start the node again");
+  const auto stored = metadata_.has_list_file ? std::optional(*metadata_.list) : std::nullopt;
+  if (auto unchanged = check_list_unchanged(stored); !unchanged) {
+    auto& directory = **metadata;
+    if (directory.was_clean()) static_cast<void>(directory.close_clean(directory.previous_broker_epoch()));
+    return unchanged;
+  }
   // Once the node uses a directory that an operator has formatted, only the list shows which one it replaces.
-  directory_list_file file(out_.disk_, metadata_.path, *stored);
-  if (!plan_.has_lost_list) file.store(plan_.list);
+  directory_list_file file(out_.disk_, metadata_.path, stored);
+  file.store(plan_.list);
   const auto count = config_.log_dirs.size();
   out_.metadata_index_ = plan_.metadata_index;
   if (plan_.metadata_index == count) out_.metadata_only_ = std::move(*metadata);
@@ -67,12 +69,19 @@ result<void> startup::apply() {
       return added;
   }
   if (out_.failed_count() == count) return out_.failed_at_start_.back();
-  // A new list without the offline directories would let the next startup format their mount points.
-  if (plan_.has_lost_list && out_.failed_count() != 0) file.freeze();
   out_.count_partitions();
   find_vanished();
   record(std::move(file));
   return {};
+}
+
+// The survey had no lock.
+result<void> startup::check_list_unchanged(const std::optional<directory_list>& surveyed) const {
+  const auto stored = read_directory_list(out_.disk_, metadata_.path);
+  if (!stored) return stored.error();
+  if (*stored == surveyed) return {};
+  return fail(errc::busy, "Data directory changed during startup: another process has used " + metadata_.path +
+                              ". Start the node again");
 }
 
 // Formats an empty directory, removes the clean-shutdown marker, and indexes the journal for the logs to replay.
@@ -142,7 +151,8 @@ void startup::record(directory_list_file file) {
   for (std::size_t i = 0; i < out_.directory_count(); ++i) {
     auto& d = opened.emplace_back(opened_directory{facts_[i].path, !out_.is_failed(i)});
     if (!d.is_online) continue;
-    lock_texts[i] = read_lock_text(out_.disk_, d.path);
+    const auto text = read_lock_text(out_.disk_, d.path);
+    lock_texts[i] = text ? *text : facts_[i].lock.encode();
     d.id = out_.directory_id(i);
     d.clean_shutdown = out_.directory(i).previous_broker_epoch();
     d.registration = lock_file::decode(lock_texts[i]).registration;

@@ -47,11 +47,13 @@ directory_facts survey_directory(log::disk& d, const std::string& path) {
     facts.has_list_file = true;
   }
   if (!d.exists(path + "/meta.properties")) return facts;
-  if (auto meta = read_meta_properties(d, path)) {
-    facts.meta = std::move(*meta);
-    facts.lock = lock_file::decode(read_lock_text(d, path));
+  auto meta = read_meta_properties(d, path);
+  const auto lock = meta ? read_lock_text(d, path) : meta.error();
+  if (meta) facts.meta = std::move(*meta);
+  if (lock) {
+    facts.lock = lock_file::decode(*lock);
   } else {
-    facts.failure = meta.error();
+    facts.failure = lock.error();
   }
   return facts;
 }

@@ -13,7 +13,7 @@ namespace jackdaw::storage {
 
 struct directory_facts {
   std::string path;
-  std::optional<error> failure{};  // it exists but cannot be listed, or its meta.properties is unreadable or invalid
+  std::optional<error> failure{};  // it exists, but its listing, meta.properties or lock file is unusable
   std::optional<log::meta_properties> meta{};
   lock_file lock{};  // only with `meta`
   result<directory_list> list = directory_list{};

@@ -103,10 +103,7 @@ class data_directories {
   // Whether the last run had a log under this name, of whichever topic.
   bool had(const log::topic_partition& tp) const noexcept { return found_.contains(tp) || vanished_.contains(tp); }
   // Whether the partition had records in the last run, and is in none of the data directories.
-  bool has_vanished(const log::topic_partition& tp, const uuid& topic) const noexcept {
-    const auto at = vanished_.find(tp);
-    return at != vanished_.end() && at->second.speaks_of(topic);
-  }
+  bool has_vanished(const log::topic_partition& tp, const uuid& topic) const noexcept;
   const std::vector<found_future>& futures() const noexcept { return futures_; }
   // The index of the directory with this path; nothing if there is none.
   std::optional<std::size_t> find_directory(std::string_view path) const noexcept;
@@ -186,7 +183,7 @@ class data_directories {
   std::size_t metadata_index_ = 0;                     // that one, or directory_count()
   std::map<log::topic_partition, found_log> found_;
   std::vector<found_future> futures_;
-  log::offset_checkpoint::table vanished_;
+  std::multimap<log::topic_partition, log::checkpointed> vanished_;  // a name can have entries of several topics
   std::set<std::pair<uuid, partition_id>> unaccounted_;
   std::set<std::pair<uuid, partition_id>> unexpected_;
   std::vector<found_orphan> orphans_;

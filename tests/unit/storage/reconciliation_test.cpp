@@ -188,5 +188,46 @@ TEST_F(reconciled_storage, checkpoints_keep_only_what_this_broker_has_and_what_o
   }
 }
 
+TEST_F(reconciled_storage, a_log_has_vanished_if_that_of_a_deleted_topic_has_taken_its_place) {
+  const log::topic_partition name{"t", partition_id{0}};
+  for (const bool had_records : {false, true}) {
+    make("t-0", other);
+    auto s = open();
+    if (had_records) s->directory(0).high_watermarks().set(name, topic, offset{5});
+    ASSERT_TRUE(s->directory(0).high_watermarks().write_now(disk));
+    s.reset();
+    s = open();
+    reconcile(*s, *image_with({{"t", topic}}, broker_id{1}), {{"t", other}});
+    EXPECT_EQ(s->find(name), nullptr);
+    EXPECT_EQ(s->has_vanished(name, topic), had_records);
+    ASSERT_TRUE(disk.remove_all(s->directory(0).deleted_path(name, uuid{3, 3})));
+  }
+}
+
+TEST_F(reconciled_storage, the_checkpoint_of_an_earlier_topic_hides_no_vanished_log) {
+  const log::topic_partition name{"t", partition_id{0}};
+  config.log_dirs.emplace_back("/more");
+  auto s = open();
+  s->directory(0).high_watermarks().set(name, other, offset{5});
+  s->directory(1).high_watermarks().set(name, topic, offset{5});
+  ASSERT_TRUE(s->close_clean(broker_epoch{4}));
+  s = open();
+  const auto image = image_with({{"t", topic}}, broker_id{1});
+  s->forget_checkpoints(*image, broker_id{1}, reconcile(*s, *image));
+  EXPECT_TRUE(s->has_vanished(name, topic));
+  EXPECT_FALSE(s->has_vanished(name, other));
+}
+
+TEST_F(reconciled_storage, a_replica_may_be_in_an_offline_directory_that_a_lost_list_does_not_have) {
+  config.log_dirs.emplace_back("/more");
+  shut_down_as(12);
+  ASSERT_TRUE(disk.remove("/data/data-directories"));
+  ASSERT_TRUE(disk.rename("/more", "/unmounted"));
+  const auto s = open();
+  reconcile(*s, *image_with({{"t", topic}}, broker_id{1}));
+  EXPECT_TRUE(s->may_be_away(topic, partition_id{0}));
+  EXPECT_FALSE(s->epochs().previous);
+}
+
 }  // namespace
 }  // namespace jackdaw::storage

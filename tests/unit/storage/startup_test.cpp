@@ -51,6 +51,24 @@ TEST_F(storage_test, startup_fails_if_another_process_ran_after_the_survey) {
   EXPECT_EQ(open(), nullptr);
   EXPECT_THAT(why, ::testing::StartsWith("Data directory changed during startup"));
   EXPECT_THAT(text("/data/meta/data-directories"), ::testing::HasSubstr("registered.as=00000000000000000013"));
+  EXPECT_EQ(open()->epochs().previous, broker_epoch{13});
+}
+
+TEST_F(storage_test, an_incomplete_list_still_detects_a_stale_directory) {
+  shut_down_as(12);
+  ASSERT_TRUE(disk.remove("/data/meta/data-directories"));
+  config.log_dirs.emplace_back("/data/c");
+  shut_down_as(13);
+  const auto lock = text("/data/b/.lock");
+  shut_down_as(14);
+  ASSERT_TRUE(log::replace_file(disk, "/data/b/.lock", as_bytes(lock), true));
+  EXPECT_TRUE(open()->is_failed(1));
+}
+
+TEST_F(storage_test, an_unreadable_lock_file_is_not_treated_as_removed) {
+  shut_down_as(12);
+  disk.make_unreadable("/data/b/.lock", 0);
+  EXPECT_TRUE(open()->is_failed(1));
 }
 
 }  // namespace
