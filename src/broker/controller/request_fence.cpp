@@ -88,7 +88,8 @@ bool request_fence::is_outdated(const fenced_request& r, const request_stamp& st
   // A retry from before the history would not be found in it.
   const auto history_start = std::max(known_from_, history_->forgotten_until);
   const bool may_be_retransmitted = !stamp.is_rechecked && now < history_start + fence_generation_age;
-  if ((may_be_retransmitted ? stamp.sent_after : stamp.arrived) + client_timeout_min < history_start) return true;
+  const auto sent = may_be_retransmitted ? stamp.sent_after : stamp.arrived;
+  if (sent + client_timeout_min < history_start && !(stamp.is_rechecked && stamp.is_never_retried)) return true;
   const auto* end = r.superseded_by ? history_->find(*r.superseded_by) : nullptr;
   if (end != nullptr && end->executed > stamp.arrived + client_timeout_min) return true;
   return std::ranges::any_of(r.keys, [&](fence_key key) {

@@ -61,6 +61,7 @@ bool is_idempotent_registry_call(const request& r) {
 
 duration longest_wait(const request& r, protocol::api_key key, duration limit) {
   if (is_idempotent_registry_call(r)) return 3 * limit;  // many registry clients do not retry
+  if (is_never_retried(r)) return 5 * limit;             // markers can wait for a broker to be fenced
   const auto requested_timeout_ms = timeout_ms_of(r, key);
   return requested_timeout_ms > 0 ? std::min<duration>(limit, std::chrono::milliseconds(requested_timeout_ms)) : limit;
 }
