@@ -187,9 +187,9 @@ TEST_F(metadata_records, old_configs_are_kept_and_do_not_prevent_changes) {
             (config_map{{"message.format.version", "2.8"}, {"retention.ms", "-1"}, {"segment.bytes", "1048576"}}));
   protocol::incremental_alter_configs_request request;
   request.resources.push_back({2, "t", {{"segment.ms", 0, "5", {}}}, {}});
-  EXPECT_EQ(controller::incremental_alter_configs(*image, request, {}, {}).records.size(), 1U);
+  EXPECT_EQ(controller::incremental_alter_configs(*image, request, {}).records.size(), 1U);
   request.resources[0].configs[0].name = "message.format.version";
-  EXPECT_TRUE(controller::incremental_alter_configs(*image, request, {}, {}).records.empty());
+  EXPECT_TRUE(controller::incremental_alter_configs(*image, request, {}).records.empty());
 }
 
 TEST_F(metadata_records, features_keep_kafkas_meaning) {
