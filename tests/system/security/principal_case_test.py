@@ -86,7 +86,7 @@ class PrincipalCase(unittest.TestCase):
         self.admin('acl add Émile describe --deny --topic t')
         wait_until(lambda: not self.is_served(connection), 'the rejection on an open connection')
         self.assertFalse(self.is_served(self.connect()))
-        for endpoint, path, expected in ('http', '/metrics', 401), ('registry', '/subjects', 401), ('console', '/api/v1/topics', 502):
+        for endpoint, path, expected in ('http', '/metrics', 401), ('registry', '/subjects', 401), ('console', '/api/v1/topics', 503):
             status, body = self.get(endpoint, path)
             self.assertEqual(status, expected, body)
             self.assertIn('legacy principal', body)
