@@ -64,7 +64,7 @@ TEST_F(kafkajs_transaction, follows_its_coordinator_to_idle_connections) {
 
 TEST_F(kafkajs_transaction, completes_at_a_broker_that_is_shutting_down) {
   ASSERT_NO_FATAL_FAILURE(begin_first());
-  cluster.stop(far);
+  cluster.hand_over(far, [] {});
   cluster.run_for(std::chrono::milliseconds(300));
   EXPECT_EQ(end_at(far), error_code::none);
 }
