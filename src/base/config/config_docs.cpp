@@ -28,9 +28,9 @@ This page lists the supported settings. Kafka's other settings are [accepted but
 constexpr const char* usage_sections = R"(
 ## Configuration file
 
-The file uses Java's `.properties` syntax and can be encoded in UTF-8, UTF-16 or Latin-1. Separate a key from its value
-with `=`, `:` or whitespace. Comments start with `#` or `!`, a trailing `\` continues a line, and escapes such as `\t`
-and `\u00e9` are supported.
+The file uses Java's `.properties` syntax and can be encoded in UTF-8, Latin-1, or UTF-16 with a byte order mark.
+Separate a key from its value with `=`, `:` or whitespace. Comments start with `#` or `!`, a trailing `\` continues a
+line, and escapes such as `\t` and `\u00e9` are supported.
 
 | Input | Result |
 |---|---|
