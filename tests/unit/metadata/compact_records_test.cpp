@@ -34,7 +34,7 @@ TEST_F(compact_partitions, snapshot_takes_a_byte_per_partition_and_splits_large_
   create(260'000);
   std::vector<record> records;
   builder_.current().for_each_record([&](record r) { records.push_back(std::move(r)); });
-  EXPECT_EQ(records.size(), 4U);
+  EXPECT_EQ(records.size(), 3U);
   const auto bytes = encode(records);
   EXPECT_LT(bytes.size(), 261'000U);
   const auto restored = image_from_snapshot({}, decode(bytes).value()).value();

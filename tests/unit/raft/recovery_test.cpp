@@ -148,6 +148,8 @@ TEST_F(partial_source, replaces_the_state_of_a_node_with_the_same_last_entry) {
 TEST_F(partial_source, stays_full_if_the_flag_is_not_yet_durable) {
   c.full_disks.insert(broker_id{4});
   omit_records_and_lose_quorum();
+  c.config.full_observers = 1;  // so that the next leader does not ask again
+  c.restart(3);
   ASSERT_TRUE(c.raft(4).recover(next, raft_term{0}, c.now));
   c.full_disks.clear();
   run();
