@@ -32,8 +32,9 @@ enum class diagnosis_timeout {
   per_request,  // each such node costs the client's request timeout
 };
 // Lists every affected partition, and works with any Kafka cluster. Brokers and cluster links are checked only if
-// `selection` is empty. A check that fails or is denied is a finding.
+// `selection` is empty. A check that fails or is denied is a finding. Groups are checked only with `stuck_after`.
 cluster_explanation diagnose_cluster(net::client& client, const partition_selection& selection,
-                                     diagnosis_timeout timeout = diagnosis_timeout::deadline);
+                                     diagnosis_timeout timeout = diagnosis_timeout::deadline,
+                                     std::optional<std::chrono::seconds> stuck_after = {});
 
 }  // namespace jackdaw::admin

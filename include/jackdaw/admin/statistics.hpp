@@ -1,5 +1,5 @@
 // Sizes, rates and lag of the topics and groups that the caller may describe. Brokers aggregate them, so responses do
-// not grow with the partition count. Only a transport inside a node can send the request.
+// not grow with the partition count. Outside a node, the client must have the cluster's metadata.
 #pragma once
 
 #include <chrono>
@@ -121,6 +121,7 @@ struct cluster_summary {
   std::map<broker_id, std::string> versions = {};  // the release of each broker that responded
   std::map<broker_id, broker_load> loads = {};
   sick_brokers sick = {};
+  bool has_hidden_resources = false;  // topics or groups that the caller may not describe; only with `may_describe`
 };
 
 // All lists are sorted. A resource that does not exist, or that the caller may not describe, is absent.

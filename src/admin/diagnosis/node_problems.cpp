@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "balance_findings.hpp"
+#include "config_findings.hpp"
 #include "diagnosis_deadline.hpp"
 #include "jackdaw/admin/activity.hpp"
 #include "jackdaw/admin/brokers_up.hpp"
@@ -18,6 +19,7 @@
 #include "jackdaw/admin/configs.hpp"
 #include "jackdaw/admin/cordon.hpp"
 #include "jackdaw/admin/corrupt_records.hpp"
+#include "jackdaw/admin/group_lag.hpp"
 #include "jackdaw/admin/link_findings.hpp"
 #include "jackdaw/admin/nodes.hpp"
 #include "jackdaw/admin/quorum.hpp"
@@ -258,7 +260,7 @@ class cluster_diagnosis {
   cluster_diagnosis& operator=(const cluster_diagnosis&) = delete;
   ~cluster_diagnosis() { without_deadline().prefer_broker(net::client::any_broker); }
 
-  cluster_explanation run(const partition_selection& selection) {
+  cluster_explanation run(const partition_selection& selection, std::optional<std::chrono::seconds> stuck_after) {
     connect();
     query_brokers();
     const auto no_controller = controller_problem_in(statuses_);
@@ -280,6 +282,7 @@ class cluster_diagnosis {
       check_placement(client_.metadata(), responding(), cordoned_, problems_);
       check_replication_factors(client_.metadata(), setting("default.replication.factor"), problems_);
     }
+    if (stuck_after && !no_controller) check_groups({.selection = selection, .stuck_after = *stuck_after});
     cluster_explanation out{partitions.size(), explain(partitions, running, sick_), sick_broker_problems(sick_)};
     std::ranges::move(problems_, std::back_inserter(out.nodes));
     add_failed_checks(out.nodes);
@@ -395,8 +398,29 @@ class cluster_diagnosis {
     if (setting("jackdaw.self.healing.enable") == "true")
       check_self_healing(client(), responding(), problems_, omitted_);
     if (is_well) check_disk_balance(client(), up_, problems_);
+    if (is_well && omitted_.empty() && moves_.empty()) {
+      const auto found = attempt([&] { return find_throttle_rates(with_deadline()); });
+      if (found && found->is_set()) problems_.push_back(replication_throttled(*found));
+    }
     for (auto& problem : check_links(client(), omitted_))
       problems_.push_back({problem.name, std::move(problem.found), problem.severity == finding_severity::info});
+  }
+
+  // Each request would wait for a broker that does not respond, which is a finding already.
+  void check_groups(const stuck_group_query& query) {
+    omissions omitted;
+    if (responding() == up_) {
+      auto& client = omitted_.empty() && sick_.suspects().empty() ? without_deadline() : with_deadline();
+      const auto found = attempt([&] { return find_stuck_groups(client, query, omitted); });
+      if (!found) omitted.push_back({broker_id{}, std::string(found.error().reason())});
+      if (found && *found) {
+        for (const auto& group : **found) problems_.push_back({"group_stuck", stuck_group_finding(group)});
+      }
+    } else {
+      omitted.push_back({broker_id{}, "a broker did not respond"});
+    }
+    if (!omitted.empty())
+      problems_.push_back({"groups_not_checked", {"Some groups were not checked", {}, omitted.front().reason}, true});
   }
 
   void omit(const failure& cause) { omitted_.push_back({broker_id{}, std::string(cause.reason())}); }
@@ -457,8 +481,8 @@ std::vector<node_problem> disk_and_certificate_problems(net::client& client, con
 }
 
 cluster_explanation diagnose_cluster(net::client& client, const partition_selection& selection,
-                                     diagnosis_timeout timeout) {
-  return cluster_diagnosis(client, timeout).run(selection);
+                                     diagnosis_timeout timeout, std::optional<std::chrono::seconds> stuck_after) {
+  return cluster_diagnosis(client, timeout).run(selection, stuck_after);
 }
 
 }  // namespace jackdaw::admin

@@ -135,7 +135,7 @@ constexpr api_entry api_rows[] = {
                                       handle_describe_statistics,
                                       0,
                                       {{describe, topic}, {describe, group}, {describe, cluster}},
-                                      audience::parts}))),
+                                      audience::tools}))),
     only_for(audience::parts,
              repeatable(by_coordinator(node_row(api_key::fetch_group_state, 0, 0, spawned<handle_fetch_group_state>)))),
     only_for(audience::parts,

@@ -2,8 +2,10 @@
 #include <utility>
 
 #include "cluster.hpp"
+#include "cluster_production.hpp"
 #include "jackdaw/admin/node_problems.hpp"
 #include "jackdaw/base/counted.hpp"
+#include "kit/stuck_after.hpp"
 
 namespace jackdaw::cli {
 
@@ -11,6 +13,9 @@ namespace {
 
 struct explain_cluster_options {
   std::vector<std::string> topics;
+  std::string stuck_after;
+  bool production = false;
+  std::vector<std::string> skipped_checks;
 };
 
 table rows_of(const std::vector<partition_finding>& all) {
@@ -39,9 +44,12 @@ void print_findings(const context& ctx, const std::vector<partition_finding>& al
 namespace {
 
 void explain_cluster(context& ctx, const explain_cluster_options& o) {
+  if (o.production && !o.topics.empty()) throw usage("--production checks the whole cluster; remove the topics");
+  if (o.production) return explain_production(ctx, o.skipped_checks);
+  if (!o.skipped_checks.empty()) throw usage("--skip requires --production");
   const auto selection = parse_selection(o.topics);
   const auto timeout = ctx.is_timeout_given ? diagnosis_timeout::per_request : diagnosis_timeout::deadline;
-  auto [count, found, of_nodes] = diagnose_cluster(ctx.client(), selection, timeout);
+  auto [count, found, of_nodes] = diagnose_cluster(ctx.client(), selection, timeout, parse_stuck_after(o.stuck_after));
   for (const auto& problem : of_nodes) {
     if (problem.is_hint) ctx.note(problem.found.what + ": " + problem.found.way_out);
   }
@@ -67,9 +75,13 @@ void explain_cluster(context& ctx, const explain_cluster_options& o) {
 
 void add_cluster_explain(command noun, context& ctx) {
   add_verb<explain_cluster_options>(
-      noun, ctx, "explain", "Diagnose problems with partitions, brokers, disks, certificates and links",
+      noun, ctx, "explain", "Diagnose problems with partitions, brokers, disks, certificates, links and groups",
       [](command verb, explain_cluster_options& o) {
         verb.add_option("topics", o.topics, "Topics or partitions: topic or topic:0,2-4 (default: all)");
+        declare_stuck_after(verb, o.stuck_after);
+        verb.add_flag("--production", o.production,
+                      "Run the production checks; exit with 1 if one fails or cannot run");
+        verb.add_option("--skip", o.skipped_checks, "Production check to omit (repeatable)").repeatable();
       },
       explain_cluster);
 }

@@ -5,6 +5,9 @@
 
 namespace jackdaw::cli {
 
+// Goes to standard error also with -o json.
+void warn_of_incomplete_lag(const omissions& omitted);
+
 void add_group_describe(command noun, context& ctx);
 void add_group_offsets(command noun, context& ctx);
 void add_group_reset(command noun, context& ctx);

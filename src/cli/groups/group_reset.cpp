@@ -3,6 +3,7 @@
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/group_changes.hpp"
 #include "jackdaw/admin/offset_reset.hpp"
+#include "jackdaw/admin/static_members.hpp"
 #include "kit/terminal.hpp"
 #include "kit/text_input.hpp"
 
@@ -22,6 +23,7 @@ struct reset_options {
   std::string by_duration;
   std::optional<std::int64_t> shift_by;
   std::string from_file;
+  bool removes_static_members = false;
   bool execute = false;
   bool do_export = false;
 };
@@ -95,14 +97,27 @@ void print_moves(context& ctx, const reset_options& o, const moved_offsets& all)
   ctx.print(rows);
 }
 
-// Whether it may be done; a dry run tells, and goes on. True: it is a share group.
-bool check_members(context& ctx, coordinators& directory, const reset_options& o) {
-  auto group = describe_group_or_none(directory, o.name);
-  const bool is_share = group.type == "share";
-  if (group.is_inactive()) return is_share;
-  if (o.execute) throw group_is_active(group);
-  ctx.note(group_is_active(group).text);
-  return is_share;
+std::string instance_ids_text(const group_description& group) {
+  std::string text;
+  for (const auto& member : group.members) text += (text.empty() ? "" : ", ") + member.instance_id;
+  return text;
+}
+
+// Throws if members prevent the reset. A dry run only reports them.
+void check_members(context& ctx, const group_description& group, const reset_options& o) {
+  if (group.is_inactive()) return;
+  const bool is_removable = has_only_static_members(group);
+  if (is_removable && o.removes_static_members) {
+    if (!o.execute) ctx.note("static members to remove: " + instance_ids_text(group));
+    return;
+  }
+  auto active = group_is_active(group);
+  if (is_removable) {
+    active = failure(active.status, std::string(active.reason()),
+                     "if these static members have stopped, add --remove-static-members: " + instance_ids_text(group));
+  }
+  if (o.execute) throw failure(active);
+  ctx.note(active.text);
 }
 
 void reset(context& ctx, const reset_options& o) {
@@ -114,7 +129,9 @@ void reset(context& ctx, const reset_options& o) {
   }
   auto& client = ctx.client();
   coordinators directory(client);
-  auto is_share = check_members(ctx, directory, o);
+  const auto group = describe_group_or_none(directory, o.name);
+  const bool is_share = group.type == "share";
+  check_members(ctx, group, o);
   auto all = partitions_to_move(ctx, o, target, fetch_positions(directory, o.name, is_share), selection, file);
   if (all.empty() && !o.from_file.empty()) throw usage(o.from_file + " contains no partitions for this group");
   if (all.empty()) {
@@ -122,9 +139,12 @@ void reset(context& ctx, const reset_options& o) {
                   group_named(o.name) + " has no committed offsets; specify topics with --topic"};
   }
   plan_moves(client, target, selection, all);
-  if (o.execute) {
-    move_offsets(directory, o.name, is_share, all);
+  // After the plan, so that an invalid argument removes no member.
+  if (o.execute && !group.is_inactive()) {
+    ctx.note("removing static members, and checking that they do not rejoin: " + instance_ids_text(group));
+    remove_static_members(directory, group);
   }
+  if (o.execute) move_offsets(directory, o.name, is_share, all);
   print_moves(ctx, o, all);
   if (o.execute) ctx.note(group_named(o.name) + ": offsets reset");
   if (!o.execute && !o.do_export) ctx.note("dry run: no offsets changed; add --execute to apply");
@@ -147,6 +167,8 @@ void declare_reset(command verb, reset_options& o) {
   verb.add_flag("--to-current", o.to_current, "Keep committed offsets; reset other partitions to the end");
   verb.add_option("--from-file", o.from_file, "Read topic,partition,offset lines from a file (- for standard input)");
   verb.add_flag("--export", o.do_export, "Print the offsets as CSV for --from-file");
+  verb.add_flag("--remove-static-members", o.removes_static_members,
+                "First remove stopped members that have a group.instance.id");
   verb.add_flag("--execute", o.execute, "Apply the reset (default: dry run)");
   verb.footer("Out-of-range offsets are clamped to the start or end of the log.");
 }

@@ -49,8 +49,12 @@ void add_search_bounds(scan_request& request, const search_filter_options& o) {
 }  // namespace
 
 void declare_record_search(command verb, record_search_options& o) {
-  auto& f = o.filter;
   verb.add_option("topic", o.topic, "Topic to search").required();
+  declare_search_filter(verb, o);
+}
+
+void declare_search_filter(command verb, record_search_options& o) {
+  auto& f = o.filter;
   verb.add_option("-w,--where", f.where, "Condition: 'value.amount > 100.00', 'header.trace-id exists' (repeatable)")
       .repeatable();
   verb.add_flag("--any", f.matches_any, "Match records that meet any --where condition (default: all)");
@@ -139,7 +143,7 @@ void scan_gaps::await_transactions(context& ctx, const record_search_options& o)
 void scan_gaps::add(const scan_request& request, const scan_page& page, const omissions& omitted) {
   if (!ignores_unstable_) unstable_ += page.unstable_offsets;
   for (const auto& range : page.skipped)
-    warn_about_records("skipped " + offset_range_text(range.partition, range.first, range.last) + ": " + range.reason);
+    warn("skipped " + offset_range_text(range.partition, range.first, range.last) + ": " + range.reason);
   has_skipped_ |= !page.skipped.empty();
   unavailable_ = page.unavailable;
   for (const auto& one : omitted) {
@@ -165,20 +169,19 @@ std::optional<std::string> scan_gaps::vacuous_negation(const record_filter& filt
 
 bool scan_gaps::finish() const {
   if (unstable_ > 0) {
-    warn_about_records("offsets not read because of open transactions: " + std::to_string(unstable_) +
-                       ". Increase --timeout to wait for them, or stop before them with --until stable. "
-                       "See: jackdaw txn explain --help");
+    warn("offsets not read because of open transactions: " + std::to_string(unstable_) +
+         ". Increase --timeout to wait for them, or stop before them with --until stable. "
+         "See: jackdaw txn explain --help");
   }
-  for (const auto& reason : omitted_) warn_about_records(reason);
+  for (const auto& reason : omitted_) warn(reason);
   if (!unavailable_.empty())
-    warn_about_records("unavailable partitions: " + format_partitions(unavailable_) + ". " + unavailable_reason_);
+    warn("unavailable partitions: " + format_partitions(unavailable_) + ". " + unavailable_reason_);
   if (undecoded_ > 0)
-    warn_about_records("keys or values searched without decoding: " + std::to_string(undecoded_) + ". " +
-                       undecoded_reason_);
+    warn("keys or values searched without decoding: " + std::to_string(undecoded_) + ". " + undecoded_reason_);
   for (const auto& one : tested_conditions_) {
     if (one.is_compared) continue;
-    warn_about_records("no tested record has a comparable value for the condition '" + one.condition +
-                       "'. Check the field's name and type.");
+    warn("no tested record has a comparable value for the condition '" + one.condition +
+         "'. Check the field's name and type.");
   }
   return unstable_ > 0 || has_skipped_ || !omitted_.empty() || !unavailable_.empty() ||
          (undecoded_ > 0 && !expects_undecoded_);

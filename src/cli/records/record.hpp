@@ -30,6 +30,8 @@ struct record_search_options {
 };
 
 void declare_record_search(command verb, record_search_options& o);
+// The same without the topic.
+void declare_search_filter(command verb, record_search_options& o);
 // `registry` must outlive the result.
 scan_request scan_request_of(const record_search_options& o, const registry_client& registry,
                              record_order order = record_order::oldest_first);
@@ -46,6 +48,10 @@ std::string offset_range_text(partition_id partition, offset first, offset last)
 // Reports the records that a scan could not search.
 class scan_gaps {
  public:
+  scan_gaps() = default;
+  // Each warning starts with `prefix`.
+  explicit scan_gaps(std::string prefix) : prefix_(std::move(prefix)) {}
+
   // Call it before the scan. Waits up to --timeout for the transactions that hide existing records.
   void await_transactions(context& ctx, const record_search_options& o);
   void add(const scan_request& request, const scan_page& page, const omissions& omitted);
@@ -55,6 +61,9 @@ class scan_gaps {
   std::optional<std::string> vacuous_negation(const record_filter& filter) const;
 
  private:
+  void warn(const std::string& text) const { warn_about_records(prefix_ + text); }
+
+  std::string prefix_;
   bool has_skipped_ = false;
   bool ignores_unstable_ = false;  // the offsets after the last stable offsets are unwanted, or newer than the command
   std::int64_t unstable_ = 0;

@@ -2,15 +2,19 @@
 #include <cstdio>
 
 #include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/record_merge.hpp"
 #include "jackdaw/base/shell_words.hpp"
 #include "kit/terminal.hpp"
 #include "record.hpp"
 #include "record_registry.hpp"
+#include "search_topics.hpp"
 
 namespace jackdaw::cli {
 namespace {
 
 struct search_command_options {
+  std::vector<std::string> topics;
+  bool is_pattern = false;
   record_search_options search;
   std::vector<std::string> columns;
   std::uint64_t count = 0;
@@ -76,8 +80,9 @@ void print_formatted_record(const std::string& topic, const formatted_record& re
   context::print(out);
 }
 
-table search_result_table(const std::vector<std::string>& fields) {
+table search_result_table(const std::vector<std::string>& fields, bool shows_topic) {
   std::vector<column> columns{{"partition"}, {"offset"}, {"timestamp"}};
+  if (shows_topic) columns.insert(columns.begin(), column{"topic"});
   if (fields.empty()) columns.insert(columns.end(), {column{"key"}, column{"value"}});
   for (const auto& field : fields) columns.push_back({field});
   return table(std::move(columns));
@@ -92,45 +97,103 @@ std::vector<cell> search_result_row(const formatted_record& record) {
   return row;
 }
 
+// A table is printed in parts of this many rows, and the topics share this many buffered records.
+constexpr std::uint64_t search_page_records = 1000;
+// Each page reads its batches again, so smaller pages would make a search of many topics slow.
+constexpr std::uint64_t search_page_records_min = 10;
+
+class search_printer {
+ public:
+  search_printer(context& ctx, const std::vector<std::string>& columns, bool shows_topic)
+      : ctx_(ctx), columns_(columns), shows_topic_(shows_topic) {}
+
+  std::uint64_t count() const noexcept { return count_; }
+  void add(const std::string& topic, const formatted_record& record) {
+    ++count_;
+    if (ctx_.is_json()) return print_formatted_record(topic, record, columns_);
+    auto row = search_result_row(record);
+    if (shows_topic_) row.insert(row.begin(), cell(topic));
+    rows_.add(std::move(row));
+    if (count_ % search_page_records == 0) print_table();
+  }
+  void print_table() {
+    if (!rows_.empty()) ctx_.print(std::exchange(rows_, search_result_table(columns_, shows_topic_)));
+  }
+
+ private:
+  context& ctx_;
+  const std::vector<std::string>& columns_;
+  bool shows_topic_;
+  table rows_ = search_result_table(columns_, shows_topic_);
+  std::uint64_t count_ = 0;
+};
+
+struct topic_search {
+  std::string topic;
+  scan_gaps gaps;
+  std::string cursor{};
+  std::int64_t remaining_offsets = 0;
+};
+
+void flush_search_output() {
+  if (std::fflush(stdout) != 0 || std::ferror(stdout) != 0) throw output_lost();
+}
+
+void merge_topic_searches(context& ctx, scan_request request, std::uint64_t count, std::vector<topic_search>& searches,
+                          search_printer& out) {
+  const auto page_records = std::max<std::uint64_t>(search_page_records / searches.size(), search_page_records_min);
+  record_merge merge(searches.size(), request.start.order);
+  progress line;
+  std::int64_t remaining_offsets = 0;
+  while (const auto next = merge.next_scan()) {
+    auto& search = searches[*next];
+    request.topic = search.topic;
+    request.cursor = search.cursor;
+    request.limit = std::min(page_records, count - out.count());
+    ctx.use = "consume " + word_for_shell(search.topic);
+    auto memory = cli_record_memory();
+    omissions omitted;
+    auto page = scan_records(ctx.client(), request, memory, omitted);
+    line.clear();
+    search.gaps.add(request, page, omitted);
+    search.cursor = page.next_cursor.value_or("");
+    remaining_offsets += page.remaining_offsets - std::exchange(search.remaining_offsets, page.remaining_offsets);
+    merge.add_page(std::move(page.records), page.has_more);
+    while (const auto first = merge.pop()) {
+      out.add(searches[first->scan].topic, first->record);
+      if (out.count() == count) return;
+    }
+    flush_search_output();
+    if (interrupted()) return;
+    line.show(std::to_string(out.count()) + " found, " + std::to_string(remaining_offsets) + " offsets left");
+  }
+}
+
 void run_record_search(context& ctx, const search_command_options& o) {
-  // A table is printed in parts of at least this many rows, which bounds its memory.
-  constexpr std::uint64_t page_records = 1000;
-  ctx.use = "consume " + word_for_shell(o.search.topic);
   const auto registry = connect_optional_registry(ctx);
   auto request =
       scan_request_of(o.search, registry, o.is_newest_first ? record_order::newest_first : record_order::oldest_first);
   request.columns = parse_record_columns(o.columns);
+  const auto topics = o.is_pattern ? topics_matching(ctx.client(), o.topics) : distinct_topics(o.topics);
+  const bool shows_topic = o.is_pattern || topics.size() > 1;
   catch_interrupts();
-  scan_gaps gaps;
-  gaps.await_transactions(ctx, o.search);
-  progress line;
-  auto rows = search_result_table(o.columns);
-  std::uint64_t found = 0;
-  std::uint64_t printed = 0;
-  for (bool has_more = true; has_more;) {
-    request.limit = o.count == 0 ? page_records : std::min(page_records, o.count - found);
-    auto memory = cli_record_memory();
-    omissions omitted;
-    const auto page = scan_records(ctx.client(), request, memory, omitted);
-    line.clear();
-    gaps.add(request, page, omitted);
-    for (const auto& record : page.records)
-      ctx.is_json() ? print_formatted_record(request.topic, record, o.columns) : rows.add(search_result_row(record));
-    found += page.records.size();
-    request.cursor = page.next_cursor.value_or("");
-    has_more = page.has_more && (o.count == 0 || found < o.count) && !interrupted();
-    if (!rows.empty() && (!has_more || found - printed >= page_records)) {
-      ctx.print(std::exchange(rows, search_result_table(o.columns)));
-      printed = found;
-    }
-    if (std::fflush(stdout) != 0 || std::ferror(stdout) != 0) throw output_lost();
-    if (has_more)
-      line.show(std::to_string(found) + " found, " + std::to_string(page.remaining_offsets) + " offsets left");
+  std::vector<topic_search> searches;
+  auto options = o.search;
+  for (const auto& topic : topics) {
+    options.topic = topic;
+    ctx.use = "consume " + word_for_shell(topic);
+    searches.push_back({topic, scan_gaps(shows_topic ? "topic '" + topic + "': " : "")});
+    searches.back().gaps.await_transactions(ctx, options);
   }
-  const bool has_gaps = gaps.finish();
+  search_printer out(ctx, o.columns, shows_topic);
+  merge_topic_searches(ctx, std::move(request), o.count == 0 ? UINT64_MAX : o.count, searches, out);
+  out.print_table();
+  flush_search_output();
+  bool has_gaps = false;
+  for (const auto& search : searches) has_gaps |= search.gaps.finish();
   if (interrupted()) throw failure(exit_status::failed, "cancelled");
   if (has_gaps) throw failure(exit_status::failed, "the search is incomplete");
-  if (found == 0) ctx.note("no records found");
+  if (out.count() == 0) ctx.note("no records found");
 }
 
 std::string record_content_lines(const std::string& title, const std::optional<record_content>& content) {
@@ -162,9 +225,11 @@ void run_record_show(context& ctx, const show_record_options& o) {
 
 void add_record_search(command noun, context& ctx) {
   add_verb<search_command_options>(
-      noun, ctx, "search", "Search a topic's records",
+      noun, ctx, "search", "Search the records of one or more topics",
       [](command verb, search_command_options& o) {
-        declare_record_search(verb, o.search);
+        verb.add_option("topics", o.topics, "Topics to search; their records are merged by timestamp").required();
+        verb.add_flag("--pattern", o.is_pattern, "The topics are regular expressions that match whole names");
+        declare_search_filter(verb, o.search);
         declare_record_columns(verb, o.columns, "Fields to show instead of the key and value: value.id,header.source");
         verb.add_option("-c,--count", o.count, "Stop after this many matches").positive();
         verb.add_flag("--newest", o.is_newest_first, "Start with the newest records");

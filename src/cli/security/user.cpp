@@ -2,6 +2,8 @@
 #include "jackdaw/admin/scram_requests.hpp"
 #include "jackdaw/admin/seeded_random.hpp"
 #include "jackdaw/admin/token_requests.hpp"
+#include "jackdaw/admin/user_rotation.hpp"
+#include "jackdaw/base/counted.hpp"
 #include "jackdaw/security/sasl.hpp"
 #include "kit/text_input.hpp"
 #include "kit/verbs.hpp"
@@ -35,6 +37,8 @@ struct user_options {
   std::string password;
   std::string password_file;
   std::string mechanism = "SCRAM-SHA-512";
+  bool is_mechanism_given = false;
+  std::optional<std::string> copy_from;
   std::string client;
   std::string authority;
 };
@@ -56,18 +60,31 @@ metadata::scram_mechanism parse_scram_mechanism(const std::string& name) {
   return *mechanism;
 }
 
+std::string acls_and_quotas_text(const user_profile& user) {
+  return counted(user.acls.size(), "ACL") + " and " + counted(user.quotas.size(), "quota") + " of user '" + user.name +
+         "'";
+}
+
 void add_user(context& ctx, const user_options& o) {
-  const auto mechanism = parse_scram_mechanism(o.mechanism);
+  auto mechanism = parse_scram_mechanism(o.mechanism);
   if (!o.client.empty() && !snippet_for(o.client, {}))
     throw usage("unknown client '" + o.client + "': expected java, librdkafka, python, kafkajs or go");
   const auto specified = specified_password(o);
   const auto password = specified.empty() ? new_password() : specified;
+  // The credential is last, so that the user can never authenticate without its DENY ACLs and quotas.
+  if (o.copy_from) {
+    const auto source = read_user_profile(ctx.client(), *o.copy_from);
+    copy_acls_and_quotas(ctx.client(), source, o.name);
+    ctx.note("copied " + acls_and_quotas_text(source));
+    if (!o.is_mechanism_given && source.credentials.size() == 1) mechanism = source.credentials.front().mechanism;
+  }
   set_scram_password(ctx.client(), o.name, {mechanism, password});
-  ctx.note(o.mechanism + " password of user '" + o.name + "' set");
+  const std::string mechanism_name(security::name_of(mechanism));
+  ctx.note(mechanism_name + " password of user '" + o.name + "' set");
   if (specified.empty() && o.client.empty()) ctx.print("password: " + password + '\n');
   if (o.client.empty()) return;
   auto login = find_login(ctx, o.authority);
-  login.mechanism = o.mechanism;
+  login.mechanism = mechanism_name;
   login.user = o.name;
   login.password = password;
   ctx.print(*snippet_for(o.client, login));
@@ -79,6 +96,7 @@ struct remove_user_options {
   std::string name;
   std::string mechanism;
   bool revokes_tokens = false;
+  bool purges = false;
 };
 
 // The only administrator would lock everyone out.
@@ -87,8 +105,7 @@ void reject_own_removal(const net::client_security& own, const remove_user_optio
   throw usage("user '" + o.name + "' cannot remove itself; run the command as another administrator");
 }
 
-void remove_user(context& ctx, const remove_user_options& o) {
-  reject_own_removal(ctx.client().options().security, o);
+void remove_credentials(context& ctx, const remove_user_options& o) {
   if (!o.mechanism.empty()) {
     delete_scram_credential(ctx.client(), o.name, parse_scram_mechanism(o.mechanism));
     ctx.note("user '" + o.name + "' can no longer authenticate with " + o.mechanism);
@@ -104,6 +121,18 @@ void remove_user(context& ctx, const remove_user_options& o) {
                    : "cannot confirm that the user's delegation tokens are revoked; see: jackdaw token list");
 }
 
+void remove_user(context& ctx, const remove_user_options& o) {
+  if (o.purges && !o.mechanism.empty()) throw usage("--purge and --mechanism cannot be combined");
+  reject_own_removal(ctx.client().options().security, o);
+  if (!o.purges) return remove_credentials(ctx, o);
+  const auto user = read_user_profile(ctx.client(), o.name);
+  // An earlier run may have removed the credentials and left the rest.
+  const auto removed = attempt([&] { remove_credentials(ctx, o); });
+  if (!removed && (removed.error().status != exit_status::not_found || user.is_empty())) throw failure(removed.error());
+  delete_acls_and_quotas(ctx.client(), user);
+  ctx.note("deleted " + acls_and_quotas_text(user));
+}
+
 }  // namespace
 
 void add_user_noun(command app, context& ctx) {
@@ -114,7 +143,10 @@ void add_user_noun(command app, context& ctx) {
       noun, ctx, "add", "Create a user or change a user's password",
       [](command verb, user_options& o) {
         verb.add_option("name", o.name, "User name").required();
-        verb.add_option("-m,--mechanism", o.mechanism, "SCRAM-SHA-256 or SCRAM-SHA-512").show_default();
+        verb.add_option("-m,--mechanism", o.mechanism, "SCRAM-SHA-256 or SCRAM-SHA-512")
+            .show_default()
+            .notes_given(o.is_mechanism_given);
+        verb.add_option("--copy-from", o.copy_from, "Create the user with the ACLs, quotas and mechanism of this user");
         verb.add_option("-p,--password", o.password, "Password (default: generate and print one)");
         verb.add_option("--password-file", o.password_file, "File that contains the password, or - for standard input");
         verb.add_option("--print-client", o.client,
@@ -129,6 +161,7 @@ void add_user_noun(command app, context& ctx) {
         verb.add_option("-m,--mechanism", o.mechanism, "Delete only this credential: SCRAM-SHA-256 or SCRAM-SHA-512");
         verb.add_flag("--revoke-tokens", o.revokes_tokens,
                       "Revoke the delegation tokens even if --mechanism leaves the user a credential");
+        verb.add_flag("--purge", o.purges, "Also delete the user's ACLs and quotas");
       },
       remove_user);
 }

@@ -1,4 +1,4 @@
-# Jackdaw-specific: sizes, rates, lag and their history, for the console. Client connections cannot send it.
+# Jackdaw-specific: sizes, rates, lag and their history, for the console and the CLI.
 # docs/development/formats/statistics.md
 api describe_statistics 20010
 versions 0
@@ -119,3 +119,5 @@ response
     oldest_ms: int64 = -1
     has_deleted: boolean
     size_bytes: int64
+  # The catalog omits topics or groups that the caller may not describe. Set only with DESCRIBE on the cluster.
+  has_hidden_resources: boolean tag 2

@@ -15,8 +15,7 @@ OPERATOR = ['listener.name.controller.plain.sasl.jaas.config=org.apache.kafka.co
             'username="node" password="node-secret" user_node="node-secret" user_app="app-secret" user_guest="guest-secret";']
 # docs/security/audit-records.md: these only read, and an Envelope's record is that of the request inside it.
 NOT_RECORDED = {'envelope', 'get_replica_log_info', 'read_share_group_state'}
-ONLY_IN_ENVELOPE = {'create_restored_topic', 'describe_statistics', 'fetch_group_state', 'mirror_offsets', 'revoke_sessions',
-                    'update_cluster_link'}
+ONLY_IN_ENVELOPE = {'create_restored_topic', 'fetch_group_state', 'mirror_offsets', 'revoke_sessions', 'update_cluster_link'}
 
 
 def sample_request(name):
