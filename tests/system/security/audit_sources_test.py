@@ -17,7 +17,7 @@ AUTHENTICATION = {'sasl_handshake', 'sasl_authenticate'}
 # A user without permissions gets a filtered response, or an error that is not about authorization.
 NEVER_DENIED = {'api_versions', 'describe_cluster', 'list_groups', 'list_transactions', 'get_telemetry_subscriptions', 'push_telemetry',
                 'renew_delegation_token', 'expire_delegation_token', 'describe_delegation_token', 'list_deleted_topics',
-                'call_schema_registry'}
+                'call_schema_registry', 'describe_statistics'}
 # Later versions identify topics by ID, and an unknown ID is never denied.
 VERSIONS = {'produce': 12, 'fetch': 12}
 
