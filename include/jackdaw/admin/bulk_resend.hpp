@@ -4,6 +4,7 @@
 // 2. Call resend_step without a token, with the preview's snapshot and the confirmed topics. This call writes nothing.
 // 3. Save each token, wait `wait_ms`, and call resend_step with it. After an exception, repeat the call.
 //
+// With `skips_resent`, the steps write nothing while another resend to the same destination is running.
 // Every call must repeat the request's source, destination and options.
 #pragma once
 

@@ -66,6 +66,7 @@ class resend_call {
   resend_copies copy_batch();
   void write_batch(resend_progress& out);
   void begin_writing();
+  void write_and_plan(bool is_first, resend_progress& out);
   void release_memory();
   void add_notice(std::optional<std::string> notice) {
     if (notice) gaps_.notices.push_back(std::move(*notice));
@@ -328,8 +329,6 @@ void resend_call::write_batch(resend_progress& out) {
 void resend_call::begin_writing() {
   const auto& confirmed = request_.confirmed_topics;
   state_.writes = begin_writes(client_, request_.destination ? std::vector{*request_.destination} : confirmed);
-  // Otherwise, a missing permission on the group would show only after the first records were written.
-  if (request_.skips_resent && !state_.ranges.empty()) commit_resent_offsets(client_, request_, state_);
   state_.step_records = std::min(request_.records_per_second, resend_step_records_max);
   for (auto& topic : state_.writes->topics) {
     auto check = check_key_hash(client_, topic.name, memory_);
@@ -339,16 +338,19 @@ void resend_call::begin_writing() {
   }
 }
 
-resend_progress resend_call::step() {
-  if (request_.records_per_second < 1) throw usage("The rate limit must be at least 1 record per second");
-  resend_progress out;
-  const bool is_first = request_.token.empty();
-  load_state(is_first ? request_.snapshot : request_.token);
-  if (is_first == state_.writes.has_value() || (is_first && !state_.batch.offsets.empty()))
-    throw usage("Invalid token: pass a preview's snapshot as the snapshot, and a resend's token as the token");
-  if (is_first) {
-    begin_writing();
-  } else if (state_.batch.is_closed) {
+void resend_call::write_and_plan(bool is_first, resend_progress& out) {
+  using enum resend_lease_action;
+  const bool has_lease = request_.skips_resent;
+  const auto action = has_lease ? update_resend_lease(client_, request_, *state_.writes, is_first) : proceed;
+  const auto holder = state_.writes->producer;
+  if (action != proceed && action != extend) out.wait_ms = resend_lease_wait_ms;
+  if (action == wait) return add_notice("Another resend to this destination started first, so this one waits for it.");
+  if (action == take_over) {
+    state_.discard_batch();
+    add_notice(exclude_resent_offsets(client_, request_, state_.ranges));
+  } else if (action == acquire && is_first) {
+    add_notice(exclude_resent_offsets(client_, request_, state_.ranges));
+  } else if ((action != acquire || request_.accepts_duplicates) && state_.batch.is_closed) {
     write_batch(out);
     memory_.shrink(record_memory::results, 0);
   }
@@ -360,6 +362,22 @@ resend_progress resend_call::step() {
              return state_.batch.add({partition, record.offset}, bytes, state_.step_records);
            });
   }
+  const bool is_complete = state_.remaining_offsets() == 0;
+  if (!has_lease || (!is_complete && state_.writes->producer == holder)) return;
+  replace_resend_lease(client_, request_, holder,
+                       {state_.writes->producer, is_complete ? 0 : wall_clock_ms() + resend_lease_ms});
+}
+
+resend_progress resend_call::step() {
+  if (request_.records_per_second < 1) throw usage("The rate limit must be at least 1 record per second");
+  resend_progress out;
+  const bool is_first = request_.token.empty();
+  load_state(is_first ? request_.snapshot : request_.token);
+  if (is_first == state_.writes.has_value() || (is_first && !state_.batch.offsets.empty()))
+    throw usage("Invalid token: pass a preview's snapshot as the snapshot, and a resend's token as the token");
+  // The preview of a finished queue has no topics to confirm.
+  if (is_first && (!state_.ranges.empty() || request_.destination)) begin_writing();
+  if (state_.remaining_offsets() != 0) write_and_plan(is_first, out);
   static_cast<resend_search_gaps&>(out) = std::move(gaps_);
   out.skipped = std::move(skipped_);
   out.resent_records = state_.resent_records;

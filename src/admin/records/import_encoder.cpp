@@ -44,6 +44,7 @@ import_encoder::import_encoder(const registry_client& registry, const import_req
     : request_(request),
       options_(request.options),
       token_(token),
+      registry_(registry),
       encoder_(registry, request.topic, memory, request.options.proto_file),
       memory_(memory) {}
 
@@ -176,10 +177,35 @@ std::string import_encoder::schema_mismatch(protocol::record_part which, const f
   return "means another schema in this registry, or the bytes are corrupt";
 }
 
+// The compatibility level protects a topic's consumers only from the schemas of its own subject.
+void import_encoder::check_subject_has(protocol::record_part which, const file_row& row, std::int32_t id,
+                                       file_warnings& warnings) {
+  const auto latest_id = token_.subjects[static_cast<std::size_t>(which)].schema_id;
+  if (latest_id == 0 || latest_id == id || !checked_subject_ids_.emplace(which, id).second) return;
+  const auto subject = request_.topic + '-' + std::string(name_of(which));
+  const auto versions = list_version_numbers(registry_, subject, true);
+  const auto has_id = [&](std::int32_t version) {
+    return fetch_version(registry_, subject, std::to_string(version)).id == id;
+  };
+  if (std::any_of(versions.rbegin(), versions.rend(), has_id)) return;
+  const auto problem = "ID " + std::to_string(id) + " is not a version of subject '" + subject + '\'';
+  if (!options_.allows_missing_schema_ids) {
+    throw invalid_import_part(which, row,
+                              "schema " + problem +
+                                  ". Encode the records with this topic's schemas (destination_schemas), register the "
+                                  "schema under that subject, or write the records anyway (allow_missing_schema_ids).");
+  }
+  warnings.insert("Schema " + problem + ", so this topic's consumers can fail on these records.");
+}
+
 // Bytes from the file are written without the registry, in which another cluster's ID can mean another schema.
 void import_encoder::check_schema_id(protocol::record_part which, const file_row& row, file_warnings& warnings) {
   const auto& part = file_part_of(which, row);
-  if (part.format == cell_format::null || (part.has_schema() && !part.original)) return;
+  if (part.format == cell_format::null) return;
+  if (part.has_schema() && !part.original) {
+    if (part.schema_id) check_subject_has(which, row, *part.schema_id, warnings);
+    return;
+  }
   // Without a subject, bytes that were not decoded only resemble a schema ID.
   const bool has_subject = token_.subjects[static_cast<std::size_t>(which)].schema_id != 0;
   if (!part.schema_id && (!has_subject || options_.allows_missing_schema_ids)) return;
@@ -200,7 +226,7 @@ void import_encoder::check_schema_id(protocol::record_part which, const file_row
     if (!found) throw failure(found.error());
     return *found ? schema_mismatch(which, row, *use, *(*found)->schema) : std::string("is not in this registry");
   });
-  if (mismatch && mismatch->empty()) return;
+  if (mismatch && mismatch->empty()) return check_subject_has(which, row, (*found)->id, warnings);
   if (mismatch && !options_.allows_missing_schema_ids) {
     throw invalid_import_part(which, row,
                               "schema " + id + ' ' + *mismatch +

@@ -29,6 +29,7 @@ class import_encoder {
  private:
   std::optional<std::string> encode_part(protocol::record_part which, file_row& row);
   void check_schema_id(protocol::record_part which, const file_row& row, file_warnings& warnings);
+  void check_subject_has(protocol::record_part which, const file_row& row, std::int32_t id, file_warnings& warnings);
   std::string schema_mismatch(protocol::record_part which, const file_row& row, const protocol::schema_use& use,
                               const schema::parsed_schema& with);
   record_input input_of(protocol::record_part which, const file_row& row) const;
@@ -37,9 +38,11 @@ class import_encoder {
   const import_request& request_;
   const import_options& options_;
   const import_token& token_;
+  registry_client registry_;
   record_encoder encoder_;
   record_memory& memory_;
   std::set<protocol::schema_id> warned_schemas_;
+  std::set<std::pair<protocol::record_part, std::int32_t>> checked_subject_ids_;
   std::map<partition_id, offset> last_offsets_;
 };
 

@@ -10,7 +10,14 @@
 namespace jackdaw::admin {
 namespace {
 
-using resent_by_partition = std::map<partition_id, resent_offsets>;
+struct committed_resend {
+  resent_offsets offsets;
+  std::optional<resend_lease> lease;
+};
+using resent_by_partition = std::map<partition_id, committed_resend>;
+
+// Every topic has this partition. Its lease covers all partitions.
+constexpr partition_id resend_lease_partition{0};
 
 constexpr std::string_view include_resent_advice = "pass --include-resent or set skip_resent to false";
 
@@ -42,21 +49,28 @@ resent_by_partition fetch_resent_offsets(coordinators& directory, const resend_r
   for (const auto& topic : response.body.topics) {
     for (const auto& p : topic.partitions) {
       if (p.error_code != protocol::error_code::none) throw refused(group_named(group), p.error_code);
-      if (p.committed_offset.value() >= 0)
-        found[p.partition_index] = resent_offsets(p.committed_offset, p.metadata.value_or(""));
+      if (p.committed_offset.value() < 0) continue;
+      std::string_view metadata = p.metadata.value_or("");
+      const auto lease = take_resend_lease(metadata);
+      found[p.partition_index] = {resent_offsets(p.committed_offset, metadata), lease};
     }
   }
   return found;
 }
 
+committed_resend fetch_resend_lease(coordinators& directory, const resend_request& resend) {
+  return fetch_resent_offsets(directory, resend, {resend_lease_partition})[resend_lease_partition];
+}
+
 // Months can pass between incidents, but offsets.retention.minutes is 7 days by default. Version 4 is the last one in
 // which a commit specifies its own retention.
 void commit_resend_position(coordinators& directory, const resend_request& resend, partition_id id,
-                            resent_offsets resent) {
+                            committed_resend resent) {
   constexpr std::int16_t last_version_with_retention = 4;
   constexpr std::chrono::milliseconds retention = std::chrono::years{10};
   const auto group = resend_group_of(resend);
-  const auto metadata = resent.fit_metadata();
+  const auto metadata = (resent.lease ? resend_lease_prefix(*resent.lease) : "") +
+                        resent.offsets.fit_metadata(resent_metadata_bytes_max - resend_lease_bytes_max);
   protocol::offset_commit_request request;
   request.group_id = group;
   request.retention_time_ms = retention.count();
@@ -64,7 +78,7 @@ void commit_resend_position(coordinators& directory, const resend_request& resen
   topic.name = resend.search.topic;
   auto& partition = topic.partitions.emplace_back();
   partition.partition_index = id;
-  partition.committed_offset = resent.committed();
+  partition.committed_offset = resent.offsets.committed();
   partition.committed_metadata = metadata;
   const auto error_in = [](const protocol::offset_commit_response& body) {
     if (body.topics.empty() || body.topics.front().partitions.empty())
@@ -149,7 +163,7 @@ std::optional<std::string> exclude_resent_offsets(net::client& client, const res
   if (!resent) return std::nullopt;
   std::vector<resend_range> remaining;
   for (const auto& range : ranges) {
-    const auto& known = (*resent)[range.partition];
+    const auto& known = (*resent)[range.partition].offsets;
     const auto unknown = known.unknown();
     for (const auto& [low, high] : known.remainder_of({range.low, range.high})) {
       if (request.skips_resent && unknown && low < unknown->high && unknown->low < high)
@@ -172,16 +186,46 @@ std::optional<std::string> exclude_resent_offsets(net::client& client, const res
 
 std::optional<std::string> commit_resent_offsets(net::client& client, const resend_request& request,
                                                  const resend_state& state) {
-  const auto partition = state.batch.offsets.empty() ? state.ranges.front().partition : state.batch.partition;
+  const auto partition = state.batch.partition;
   auto directory = resend_coordinators(client, request);
   const auto done = attempt([&] {
     auto resent = fetch_resent_offsets(directory, request, {partition})[partition];
-    add_written_batch(resent, request, state);
+    add_written_batch(resent.offsets, request, state);
     commit_resend_position(directory, request, partition, std::move(resent));
   });
   if (done) return std::nullopt;
   if (request.skips_resent) throw untracked_resend(request, done.error());
   return "Cannot commit the progress, so the next resend may repeat records: " + std::string(done.error().reason());
+}
+
+resend_lease_action update_resend_lease(net::client& client, const resend_request& request, write_state& writes,
+                                        bool is_unused) {
+  auto directory = resend_coordinators(client, request);
+  const auto action = attempt([&] {
+    auto stored = fetch_resend_lease(directory, request);
+    auto decided = decide_resend_lease(stored.lease, writes.producer, wall_clock_ms());
+    if (decided == resend_lease_action::take_over && !is_unused) {
+      for (auto& topic : writes.topics) topic.partitions.clear();
+      writes = renew_writes(client, writes);
+      // The commit must follow its fetch immediately.
+      stored = fetch_resend_lease(directory, request);
+      decided = decide_resend_lease(stored.lease, writes.producer, wall_clock_ms());
+    }
+    if (decided == resend_lease_action::proceed || decided == resend_lease_action::wait) return decided;
+    stored.lease = resend_lease{writes.producer, wall_clock_ms() + resend_lease_ms};
+    commit_resend_position(directory, request, resend_lease_partition, std::move(stored));
+    return decided;
+  });
+  if (!action) throw untracked_resend(request, action.error());
+  return *action;
+}
+
+void replace_resend_lease(net::client& client, const resend_request& request, producer_id own, resend_lease next) {
+  auto directory = resend_coordinators(client, request);
+  auto stored = fetch_resend_lease(directory, request);
+  if (!stored.lease || stored.lease->holder != own || *stored.lease == next) return;
+  stored.lease = next;
+  commit_resend_position(directory, request, resend_lease_partition, std::move(stored));
 }
 
 }  // namespace jackdaw::admin

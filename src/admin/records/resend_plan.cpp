@@ -87,6 +87,14 @@ void resend_state::advance(offset to) {
   if (ranges.empty() || ranges.front().partition != batch.partition) batch.is_closed = !batch.offsets.empty();
 }
 
+void resend_state::discard_batch() {
+  if (!batch.offsets.empty())
+    ranges.insert(ranges.begin(), {batch.partition, batch.offsets.front(), batch.offsets.back() + 1});
+  batch = {};
+  // The batch can span offsets between two ranges.
+  total_offsets = std::max(total_offsets, remaining_offsets());
+}
+
 void resend_state::note_unsent(resend_position position) {
   if (!first_unsent || first_unsent->partition != position.partition || position < *first_unsent)
     first_unsent = position;

@@ -58,6 +58,8 @@ struct resend_state {
   // Moves the start of the first range. A partition can have several ranges, but a step does not span partitions.
   void advance(offset to);
   void note_unsent(resend_position position);
+  // Returns the offsets of the batch to the ranges, so that they are planned again.
+  void discard_batch();
 };
 
 // Detects a call that does not repeat the source, the destination and the options. The selection must be sorted.

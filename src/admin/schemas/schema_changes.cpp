@@ -1,6 +1,7 @@
 // Checks, registers and deletes schemas, and changes the registry's settings.
 #include <boost/json/serialize.hpp>
 
+#include "jackdaw/admin/name_checks.hpp"
 #include "jackdaw/admin/schemas.hpp"
 
 namespace jackdaw::admin {
@@ -69,6 +70,7 @@ failure unfit(const std::string& subject, const incompatibility& why) {
 
 subject_version register_schema(registry_client& registry, const std::string& subject,
                                 const schema_candidate& candidate) {
+  check_name_whitespace("subject", subject);
   auto question = candidate_request(subject, candidate);
   question.path.emplace_back("versions");
   const auto registered = registry.ask(question);

@@ -4,6 +4,7 @@
 #include <array>
 #include <deque>
 
+#include "jackdaw/admin/name_checks.hpp"
 #include "jackdaw/admin/seeded_random.hpp"
 #include "jackdaw/protocol/messages/alter_user_scram_credentials.hpp"
 #include "jackdaw/protocol/sole_password_tag.hpp"
@@ -78,6 +79,7 @@ std::vector<scram_user> list_scram_users(net::client& client) {
 }
 
 void create_scram_user(net::client& client, const std::string& user, const credential_change& credential) {
+  check_user_name(user);
   if (!credentials_of_user(client, user).empty())
     throw failure(failure_kind::already_exists, "user '" + user + "' already exists");
   change_sole_password(client, user, credential);
@@ -90,7 +92,9 @@ void replace_scram_password(net::client& client, const std::string& user, const 
 }
 
 void set_scram_password(net::client& client, const std::string& user, const credential_change& credential) {
-  for (const auto& c : credentials_of_user(client, user)) {
+  const auto existing = credentials_of_user(client, user);
+  if (existing.empty()) check_user_name(user);
+  for (const auto& c : existing) {
     if (c.mechanism != credential.mechanism)
       change_sole_password(client, user, {c.mechanism, credential.password, c.iterations});
   }

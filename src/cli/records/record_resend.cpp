@@ -1,6 +1,7 @@
 // jackdaw record resend
 #include <boost/json/serialize.hpp>
 #include <charconv>
+#include <thread>
 
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/bulk_resend.hpp"
@@ -158,9 +159,10 @@ std::vector<std::string> confirm_resend(const resend_command_options& o, const r
     records += static_cast<std::uint64_t>(sum.records);
   }
   if (topics.empty()) {
-    const bool has_destination = !totals.destinations.empty();
-    throw failure(exit_status::failed, has_destination ? "no destination topic exists or is authorized"
-                                                       : "none of the records can be resent");
+    if (totals.destinations.empty()) throw failure(exit_status::failed, "none of the records can be resent");
+    const auto& [topic, sum] = *totals.destinations.begin();
+    throw failure(exit_status::failed, "no destination topic exists or is authorized: topic '" + single_line(topic) +
+                                           "' returned " + *sum.problem);
   }
   if (o.yes) return topics;
   const auto what = counted(records, "record") + " to " + counted(topics.size(), "topic");
@@ -252,7 +254,7 @@ bool write_resend_steps(context& ctx, const resume_options& resume, state_file& 
   };
   // The first step writes nothing. Its token holds the confirmed topics and offsets, which a resumed run needs.
   auto start = state.saved().value_or(write_checkpoint{});
-  if (!state.saved()) step(start, false);
+  if (!state.saved()) std::this_thread::sleep_for(std::chrono::milliseconds(step(start, false).wait_ms));
   run_write_steps(ctx, state, resume, start, step);
   return gaps.finish();
 }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "jackdaw/admin/name_checks.hpp"
 #include "jackdaw/base/shell_words.hpp"
 #include "jackdaw/security/acl_words.hpp"
 
@@ -114,6 +115,7 @@ void warn_of_stars(const context& ctx, const resource_options& o) {
 void add(context& ctx, const change_options& o) {
   auto entries = entries_of(o);
   check_acl_host(o.host);
+  for (const auto& entry : entries) check_acl_names(entry.principal, entry.name);
   warn_of_stars(ctx, o.of);
   create_acls(ctx.client(), entries);
   if (o.user == "Group:*") ctx.note("warning: Group:* matches only a group named *; for all users, use '*'");

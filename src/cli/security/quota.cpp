@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/name_checks.hpp"
 #include "jackdaw/admin/quota_requests.hpp"
 #include "kit/verbs.hpp"
 
@@ -60,6 +61,7 @@ quota_change parse_set(const std::string& text) {
 void change(context& ctx, const change_quota_options& o, bool is_unset) {
   auto parts = quota_entity_parts(o.entity);
   if (parts.empty()) throw usage("specify a quota entity: --user, --client-id, --ip or one of their -default options");
+  if (!is_unset) check_quota_names(o.entity.user, o.entity.client_id);
   std::vector<quota_change> changes;
   for (const auto& item : o.items) {
     changes.push_back(is_unset ? quota_change{item, std::nullopt} : parse_set(item));

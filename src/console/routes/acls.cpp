@@ -1,6 +1,7 @@
 // ACLs, and the explanation of authorization decisions.
 
 #include "jackdaw/admin/acl_plans.hpp"
+#include "jackdaw/admin/name_checks.hpp"
 #include "jackdaw/base/text.hpp"
 #include "routes.hpp"
 
@@ -211,7 +212,9 @@ std::vector<metadata::acl> validated_acls(admin::acl_grant grant) {
     if (r.type == metadata::resource_type::cluster && r.name != metadata::cluster_resource)
       throw api_error(400, "Invalid resource_name for the cluster: expected kafka-cluster");
   }
-  return admin::acls_of(grant);
+  auto acls = admin::acls_of(grant);
+  for (const auto& entry : acls) admin::check_acl_names(entry.principal, entry.name);
+  return acls;
 }
 
 acl_change preview_new_acls(api_call& call, const nothing&, const admin::acl_grant& grant) {

@@ -1,4 +1,5 @@
 // Client quotas.
+#include "jackdaw/admin/name_checks.hpp"
 #include "jackdaw/admin/quota_requests.hpp"
 #include "routes.hpp"
 
@@ -61,6 +62,7 @@ page<admin::client_quota> get_quotas(api_call& call, const nothing&) {
 }
 
 nothing put_quota(api_call& call, const nothing&, const quota_assignment& body) {
+  admin::check_quota_names(body.user, body.client_id);
   admin::change_quotas(call.client, admin::quota_entity_parts(body), {{body.key, body.value}}, false);
   return {};
 }

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "jackdaw/admin/name_checks.hpp"
 #include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/registry/rights.hpp"
 #include "schema_memory.hpp"
@@ -95,6 +96,7 @@ nothing put_subject_level(api_call& call, const subject_path& path, const level_
     throw api_error(400, quoted_input(path.subject) + " is a context, not a subject");
   auto registry = admin::cluster_registry(call.client);
   std::optional<std::string> level;
+  if (body.level) admin::check_name_whitespace("subject", path.subject);
   if (body.level) level = schema::name_of(*body.level);
   admin::change_setting(registry, admin::registry_setting::level, path.subject, level);
   return {};

@@ -1,6 +1,7 @@
 // A request moves from the console's HTTP thread (guards, assets, routing) to the authenticator, and then to a worker.
 #include "jackdaw/console/service.hpp"
 
+#include <fmt/format.h>
 #include <atomic>
 
 #include "browser_policy.hpp"
@@ -40,6 +41,19 @@ std::string caller_host(const broker::outside_caller& caller) {
 std::string budget_owner(const identity& user, const route& entry) {
   return (entry.reads_records ? "records " : "other ") +
          (user.method ? caller_principal(user.caller) : caller_host(user.caller));
+}
+
+// Tabs share the session cookie, so a page sends the principal that it displays, in hex.
+bool expects_other_principal(const http::request& request, const broker::outside_caller& caller) {
+  const auto* expected = request.header("jackdaw-principal");
+  if (expected == nullptr) return false;
+  std::string actual;
+  for (const char c : caller_principal(caller)) actual += fmt::format("{:02x}", static_cast<unsigned char>(c));
+  return *expected != actual;
+}
+
+api_error principal_mismatch() {
+  return {409, "The session now belongs to another user. Reload the page", "PRINCIPAL_MISMATCH"};
 }
 
 api_error node_not_serving() { return {503, "This node is starting or shutting down. Retry, or use another node"}; }
@@ -153,6 +167,7 @@ void service::state::enqueue(const std::shared_ptr<pending_call>& call, authenti
   call->caller = std::move(user.caller);
   if (call->audited)
     call->audited->who = broker::audit_actor_of(call->caller, audit::access_path::console, call->request.listener);
+  if (expects_other_principal(call->request, call->caller)) return call->respond(to_response(principal_mismatch()));
 
   if (!workers_.try_run(call->owner, [this, call] { call->respond(run(*call)); }))
     call->respond(to_response(is_stopping_ ? node_not_serving() : workers_busy()));

@@ -28,10 +28,15 @@ export const session = {
   groups: /** @type {string[]} */ ([]),
 };
 
+/** The subject of a sentence about the node that serves the console. */
+export const servingNode = () => (session.cluster_id ? `Node ${session.node_id}` : 'The node');
+
 /** Set by the shell. */
 export const hooks = {
   /** @type {(cause: string) => Promise<void>} */
   signIn: async () => {},
+  /** @type {() => Promise<void>} */
+  checkUser: async () => {},
   /** @type {(path: string, omitted: Omission[]) => void} */
   omitted: () => {},
   /** @type {(view: Element, failure?: { since: number, message: string }) => void} */
@@ -64,6 +69,12 @@ function url(path, params = {}) {
   return `api/v1/${filled}${query.size ? `?${query}` : ''}`;
 }
 
+/** The node rejects the request if another tab has signed in as another user. @returns {Record<string, string>} */
+function principalHeader() {
+  const hex = Array.from(new TextEncoder().encode(session.principal), (byte) => byte.toString(16).padStart(2, '0'));
+  return hex.length ? { 'Jackdaw-Principal': hex.join('') } : {};
+}
+
 /** @param {string} method @param {string} target @param {unknown} body @param {AbortSignal} [signal] Of a read. */
 async function exchange(method, target, body, signal) {
   const timeout = AbortSignal.timeout(timeoutMs);
@@ -72,12 +83,13 @@ async function exchange(method, target, body, signal) {
     response = await fetch(target, {
       method,
       signal: signal ? AbortSignal.any([signal, timeout]) : timeout,
-      ...(body !== undefined && { body: stringifyJson(body), headers: { 'Content-Type': 'application/json' } }),
+      headers: { ...principalHeader(), ...(body !== undefined && { 'Content-Type': 'application/json' }) },
+      ...(body !== undefined && { body: stringifyJson(body) }),
     });
     data = response.status === 204 ? {} : parseJson(await response.text());
   } catch {
     signal?.throwIfAborted();
-    const cause = response ? `Invalid response (HTTP ${response.status}).` : 'The node is unreachable.';
+    const cause = response ? `Invalid response (HTTP ${response.status}).` : `${servingNode()} is unreachable.`;
     throw new ApiError(response?.status ?? 0, 'NETWORK_EXCEPTION',
       signal ? cause : `${cause} Check whether the change was applied before you retry.`);
   }
@@ -102,6 +114,7 @@ export async function request(method, path, params = {}, body, signal) {
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
       error.params = params;
+      if (error.code === 'PRINCIPAL_MISMATCH') await hooks.checkUser();
       if (error.status === 401 && path !== 'session') await hooks.signIn(error.message);
       else if (error.status === 429 && signal && retries < retryDelaysMs.length) await sleep(retryDelaysMs[retries++]);
       else throw error;

@@ -120,6 +120,8 @@ class RecordsView {
   hasSampled = false;
   /** @type {Scan | undefined} */
   scan;
+  /** @type {ReturnType<typeof queryForm> | undefined} */
+  form;
 
   /** @param {string} topic @param {import('../lib/kit.js').Page} page */
   constructor(topic, { query, signal }) {
@@ -146,7 +148,13 @@ class RecordsView {
   chooseProto = () => protoDialog(this.topic, this.restart);
 
   showForm() {
-    fill(this.controls, queryForm(this.query, this.apply, this.chooseProto), this.fields.element);
+    this.form = queryForm(this.query, this.apply, this.chooseProto);
+    fill(this.controls, this.form.element, this.fields.element);
+  }
+
+  /** An export or a resend must use the search that the form shows. @param {(scan: Scan) => unknown} action */
+  withShownSearch(action) {
+    if (this.form?.applyEdits() && this.scan) action(this.scan);
   }
 
   showNotices = () => {
@@ -215,15 +223,17 @@ class RecordsView {
       this.selection.set(selection, false);
       this.onProduced();
     };
-    return actionButton(label,
-      () => resendManyDialog({ topic, search: scan.options.query, selection, sample: scan.rows, onDone }),
+    /** @param {Scan} source */
+    const open = ({ options }) => (
+      resendManyDialog({ topic, search: options.query, selection, sample: scan.rows, onDone }));
+    return actionButton(label, () => (selection.length ? open(scan) : this.withShownSearch(open)),
       { icon: 'send', needs: onTopic('READ', topic) });
   }
 
   /** @param {Scan} scan */
   actions(scan) {
     const { topic, query, onProduced } = this;
-    const { live, query: search, columns: chosen } = scan.options;
+    const { live, columns: chosen } = scan.options;
     const toggleLive = () => {
       setQuery({ live: live ? null : 1, start: null, offset: null, time: null, range: null, from: null, to: null });
       this.showForm();
@@ -238,7 +248,8 @@ class RecordsView {
       button('Columns', () => columnsDialog(chosen, this.fields,
         (names) => this.apply({ columns: names.length || query.has('where') ? JSON.stringify(names) : null })),
       { icon: 'menu' }),
-      button('Export', () => exportDialog({ topic, search, columns: chosen }), { icon: 'download' }),
+      button('Export', () => this.withShownSearch(({ options }) => (
+        exportDialog({ topic, search: options.query, columns: options.columns }))), { icon: 'download' }),
       actionButton('Produce', () => produceDialog(topic, scan.rows, settingsOf(query), onProduced),
         { icon: 'plus', needs }),
       menu('More', this.resendButton(scan, isNarrowed(query) ? 'Resend all matches' : 'Resend all records', []),

@@ -4,6 +4,7 @@ import { hooks, request } from '../lib/api.js';
 import { ApiError, errorState, fill, h, loading, notFound, pageHeader, session, sleep } from '../lib/kit.js';
 import { enterPage } from '../lib/route.js';
 import { banners, clearBanners } from './banners.js';
+import { checkUser, notifyTabs } from './session-watch.js';
 import { sections, showSection, sidebar } from './sidebar.js';
 import { signIn } from './sign-in.js';
 
@@ -53,8 +54,11 @@ async function loadSession() {
 
 document.getElementById('load-failure')?.remove();
 hooks.signIn = signIn;
+hooks.checkUser = checkUser;
 await loadSession();
 if (session.authentication_required && !session.signed_in) await signIn();
+// Every sign-in as another user ends here, including single sign-on.
+notifyTabs('signed-in');
 const skipLink = h('a', {
   class: 'skip button',
   href: '#/',

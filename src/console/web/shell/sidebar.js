@@ -1,5 +1,6 @@
 // Navigation, the cluster and user, and the theme switch. At phone width it is a bar with a menu.
 import { api, badge, button, format, h, icon, muted, patch, session } from '../lib/kit.js';
+import { notifyTabs } from './session-watch.js';
 
 const names = /** @type {const} */ ([
   'overview', 'topics', 'groups', 'schemas', 'security', 'cluster', 'links', 'events',
@@ -32,7 +33,9 @@ function toggleMenu() {
 }
 
 async function signOut() {
-  if ((await api.delete('session')).revocation_pending) location.search = 'revocation_pending';
+  const ended = await api.delete('session');
+  notifyTabs('signed-out');
+  if (ended.revocation_pending) location.search = 'revocation_pending';
   else location.reload();
 }
 

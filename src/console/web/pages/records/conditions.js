@@ -14,11 +14,14 @@ const operators = [['equals', '= equals'], ['not_equals', '≠ does not equal'],
 /** @param {Values} values */
 const idsOf = (values) => Object.keys(values).flatMap((name) => /^condition\d+(?=_field)/.exec(name) ?? []);
 
-/** Skips the rows without a field. @param {Values} values @returns {Condition[]} */
-export const readConditions = (values) => idsOf(values).filter((id) => values[`${id}_field`].trim()).map((id) => ({
-  field: fieldOf(values[`${id}_field`].trim()), operator: values[`${id}_operator`], value: values[`${id}_value`] ?? '',
-  ignore_case: Boolean(values[`${id}_case`]),
-}));
+/** Skips empty rows. @param {Values} values @returns {Condition[]} */
+export const readConditions = (values) => idsOf(values).flatMap((id) => {
+  const name = values[`${id}_field`].trim();
+  const value = values[`${id}_value`] ?? '';
+  if (!name && value) throw new Error(`The condition with the value ${value} has no field.`);
+  const options = { operator: values[`${id}_operator`], value, ignore_case: Boolean(values[`${id}_case`]) };
+  return name ? [{ field: fieldOf(name), ...options }] : [];
+});
 
 /** @param {string} id @param {Partial<Condition>} condition @param {() => void} onRemove */
 function conditionRow(id, condition, onRemove) {

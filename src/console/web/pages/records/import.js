@@ -20,7 +20,8 @@ const commonOptions = [
 ];
 const rareOptions = [
   ['destination_schemas', 'Use the latest schemas of this topic', 'For a file from another cluster or topic.'],
-  ['allow_missing_schema_ids', 'Allow missing schema IDs', 'Consumers that expect a schema can fail on such records.'],
+  ['allow_missing_schema_ids', 'Allow missing schema IDs',
+    'Also allows the schemas of other subjects. Consumers can fail on such records.'],
   ['allow_misplaced_tombstones', 'Allow misplaced tombstones', 'A tombstone in another partition deletes nothing.'],
   ['ignore_field_columns', 'Ignore field columns', 'Ignores edits in CSV columns such as value.amount.'],
   ['bare_values', 'Each line is a bare JSON value', 'The records get null keys.'],

@@ -1,5 +1,5 @@
 // The search form. Its fields are the view's URL parameters.
-import { button, disclosure, field, form, format, h, toolbar, when } from '../../lib/kit.js';
+import { button, disclosure, field, form, format, h, toolbar, valuesOf, when } from '../../lib/kit.js';
 import { conditionFields, readConditions } from './conditions.js';
 import { formatOptions, windowOptions } from './content.js';
 import { conditionsOf, defaults, midnight, settingsOf, usesProto, whereOf } from './settings.js';
@@ -90,17 +90,31 @@ function changesOf(values) {
 export function queryForm(query, apply, chooseProto) {
   const now = settingsOf(query);
   const submit = () => void (element.checkValidity() && element.requestSubmit());
+  let isEdited = false;
+  /** @param {Values} values */
+  function search(values) {
+    apply(changesOf(values));
+    isEdited = false;
+  }
   const controls = controlsOf(now, submit);
   const conditions = conditionFields(conditionsOf(now.where) ?? [], now.match, submit);
   const advanced = disclosure('Formats and isolation level', formatFields(controls, chooseProto));
   advanced.open = now.json_style === 'raw' || formatSettings.some((name) => query.has(name));
   /** @type {HTMLFormElement} */
   const element = form(
-    { inline: true, submit: 'Search', buttons: conditions.add, onSubmit: (values) => apply(changesOf(values)) },
+    { inline: true, submit: 'Search', buttons: conditions.add, onSubmit: search },
     positionFields(controls), searchFields(controls), conditions.fields);
   element.classList.add('record-query');
   element.append(h('div', { class: 'outcome' }, advanced));
   // This shows or hides the conditional fields that were just appended.
   element.dispatchEvent(new Event('input'));
-  return element;
+  element.addEventListener('input', () => (isEdited = true));
+  /** Searches if the form has changed since the last search. Returns false if a field is invalid. */
+  function applyEdits() {
+    if (!isEdited) return true;
+    if (!element.reportValidity()) return false;
+    search(valuesOf(element));
+    return true;
+  }
+  return { element, applyEdits };
 }

@@ -29,8 +29,19 @@ const requestOf = ({ search, selection }, values) => ({
   skip_resent: Boolean(values.skip),
 });
 
+/** @type {Record<string, string>} */
+const problems = {
+  UNKNOWN_TOPIC_OR_PARTITION: 'The topic does not exist.',
+  INVALID_TOPIC_EXCEPTION: 'This is not a valid topic name.',
+  TOPIC_AUTHORIZATION_FAILED: 'The topic does not exist, or you are not authorized to describe it.',
+};
+
 /** @param {string} code */
-const problemText = (code) => (code === 'UNKNOWN_TOPIC_OR_PARTITION' ? 'The topic does not exist.' : code);
+const problemText = (code) => problems[code] ?? code;
+
+/** The server's notices refer to the option of the CLI and the API. @param {string} text */
+const withLabel = (text) => text.replace('pass --include-resent or set skip_resent to false',
+  'clear "Skip records that were already resent"');
 
 /** Adds up the pages of the preview. @param {string} topic @param {object} request @param {PreviewProgress} meter */
 async function loadPreview(topic, request, meter) {
@@ -47,7 +58,7 @@ async function loadPreview(topic, request, meter) {
     token = page.next_token;
     snapshot ??= page.snapshot;
     skipped = withProblems(skipped, page.skipped.map(rangeProblem));
-    for (const warning of [...page.warnings ?? [], ...page.notices ?? []]) warnings.add(warning);
+    for (const warning of [...page.warnings ?? [], ...page.notices ?? []]) warnings.add(withLabel(warning));
     if (page.unstable_offsets > 0) {
       const hidden = format.count(Number(page.unstable_offsets), 'offset');
       warnings.add(`Open transactions hide ${hidden}, which the resend does not include.`);
@@ -66,6 +77,10 @@ async function loadPreview(topic, request, meter) {
     meter.show(1 - fraction(page.remaining_offsets, page.total_offsets), 'Counting records…');
   } while (token);
   const destinations = [...byName.values()].sort((a, b) => b.records - a.records);
+  if (tested.vacuousNegation && destinations.length > 0) {
+    throw new Error(`The condition "${tested.vacuousNegation}" excludes no record, because none has a comparable `
+      + 'field. Correct the field, or use "is missing or null".');
+  }
   await Promise.all(destinations.map(async (destination) => {
     destination.problem ||= await checkedDenialOf(onTopic('WRITE', destination.topic));
   }));
@@ -75,14 +90,16 @@ async function loadPreview(topic, request, meter) {
   return { request, snapshot, destinations, skipped, warnings: [...warnings, ...tested.warnings] };
 }
 
-/** Throws if no record can be resent. @param {string} source @param {Preview} preview */
+/** Throws if there are records, but none can be resent. @param {string} source @param {Preview} preview */
 function summary(source, { destinations, skipped, warnings }) {
   const usable = destinations.filter(({ problem }) => !problem);
+  if (destinations.length === 0 && skipped.count === 0) {
+    return [notice('ok', 'No records are left to resend.'), warnings.map((warning) => notice('warning', warning))];
+  }
   if (usable.length === 0) {
     const [first] = destinations;
-    const noMatches = ['No records match this search.', ...warnings].join(' ');
-    throw new Error(`No records can be resent. ${first
-      ? `${first.topic}: ${first.problem}` : skipped.rows[0]?.reason ?? noMatches}`);
+    const reason = first ? `${first.topic}: ${first.problem}` : skipped.rows[0].reason;
+    throw new Error(['No records can be resent.', reason, ...warnings].join(' '));
   }
   // Any producer can write dead-letter headers, so the user can exclude each topic.
   /** @param {Destination} destination */
@@ -122,7 +139,7 @@ const sender = (topic) => async ({ body, position }, acceptsDuplicates) => {
     { ...body, ...position, accept_duplicates: acceptsDuplicates });
   return {
     state: { body, position: { token: step.next_token } }, written: step.resent_records, isComplete: !step.next_token,
-    uncertain: step.uncertain, waitMs: step.wait_ms, notices: step.notices,
+    uncertain: step.uncertain, waitMs: step.wait_ms, notices: step.notices?.map(withLabel),
     rejected: step.rejected.map(rangeProblem), skipped: step.skipped.map(rangeProblem),
   };
 };
@@ -178,7 +195,9 @@ export function resendManyDialog({ onDone, ...source }) {
       previewed = await meter.during(() => loadPreview(topic, requestOf(source, values), meter));
       return summary(topic, previewed);
     },
-    onSubmit: (values) => runJob(store, jobOf(previewed, values), sender(topic), onDone),
+    onSubmit(values) {
+      if (previewed.destinations.length > 0) runJob(store, jobOf(previewed, values), sender(topic), onDone);
+    },
   },
   h('p', null, `Produces copies of ${subject} with new timestamps. Every group that consumes a destination receives `,
     `them. The records also stay in ${topic}.`),

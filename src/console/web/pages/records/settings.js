@@ -89,6 +89,21 @@ export function boundsOf({ range, from, to }) {
   return range ? { from, to } : { from: '', to: '' };
 }
 
+/** Reads the value as `--where` does, except that a phrase needs no quotes. @param {Condition} condition */
+function withOperand(condition) {
+  const { field, operator } = condition;
+  if (['exists', 'missing'].includes(operator)) return condition;
+  const text = condition.value.trim();
+  if (!text) throw new Error(`The condition on ${field} has no value. Write "" for an empty string.`);
+  if (/^(?:"(?:[^"]|"")*"|'(?:[^']|'')*')$/.test(text)) {
+    return { ...condition, value: text.slice(1, -1).replaceAll(text[0].repeat(2), text[0]) };
+  }
+  if (/^(?:\\?["']|[`‘’‚“”„«»])/.test(text)) {
+    throw new Error(`Invalid value ${text} for ${field}: expected one value in straight quotes, such as "it's".`);
+  }
+  return { ...condition, value: text };
+}
+
 /** @param {Settings} settings */
 function conditionsAndStart(settings) {
   const { range, start, offset, time, match } = settings;
@@ -96,7 +111,7 @@ function conditionsAndStart(settings) {
   if (!conditions) throw new Error('The conditions in this link are invalid. Select Search to continue without them.');
   const { from, to } = boundsOf(settings);
   return {
-    ...(conditions.length > 0 && { conditions, match }),
+    ...(conditions.length > 0 && { conditions: conditions.map(withOperand), match }),
     // Timestamps can be out of order, so starting at `from` does not exclude all older records.
     ...(from && { from_time: from }),
     ...(to && { to_time: to }),

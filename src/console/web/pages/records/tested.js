@@ -11,6 +11,11 @@ export class TestedConditions {
     }
   }
 
+  /** A negation that matches every record, probably because its field is misspelled. */
+  get vacuousNegation() {
+    return [...this.#compared].find(([text, compared]) => !compared && / (!=|not_contains)( |$)/.test(text))?.[0];
+  }
+
   /** @returns {string[]} */
   get warnings() {
     return [...this.#compared].filter(([, compared]) => !compared).map(([condition]) => (
