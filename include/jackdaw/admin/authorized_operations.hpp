@@ -14,6 +14,9 @@ namespace jackdaw::admin {
 // By resource name. The permissions on a resource without an entry are unknown.
 using authorized_operations = std::map<std::string, std::vector<metadata::acl_operation>>;
 
+// Whether the operation is allowed on any of the resources.
+bool allows(const authorized_operations& permissions, metadata::acl_operation operation);
+
 authorized_operations authorized_cluster_operations(net::client& client);
 // The broker logs a denial for each topic that the caller cannot describe.
 authorized_operations request_topic_operations(net::client& client, const std::vector<std::string>& names);

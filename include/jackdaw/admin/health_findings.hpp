@@ -8,7 +8,7 @@ namespace jackdaw::admin {
 
 // Critical: clients are failing. Info: the cluster is healthy nevertheless.
 enum class finding_severity { critical, warning, info };
-enum class affected_type { quorum, broker, disk, topic, group, transaction, link };
+enum class affected_type { quorum, broker, disk, topic, group, transaction, link, reassignment };
 
 struct health_finding {
   std::string problem;  // as in `jackdaw cluster explain -o json`, where that has it

@@ -27,7 +27,8 @@ struct cluster_overview {
   cluster_summary cluster;
   std::vector<std::string> bootstrap_servers;
   health_status status = health_status::unknown;
-  health_findings findings;  // the most severe first
+  health_findings findings;            // the most severe first
+  std::vector<std::string> unchecked;  // one sentence for each check that could not run, besides the omissions
   overview_totals totals;
   std::vector<topic_statistics> busiest_topics;  // by bytes in and out, then by size
   std::vector<group_statistics> lagging_groups;  // by lag in seconds

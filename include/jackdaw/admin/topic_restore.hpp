@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -62,6 +63,11 @@ topic_restore preview_topic_restore(net::client& client, const std::string& topi
 // Creates the topic and commits the offsets. The leaders then load the records without the caller. Changes nothing if a
 // selected group has members.
 topic_restore start_topic_restore(coordinators& directory, const std::string& topic, const topic_restore_order& order);
+// The same, but retries for two minutes while the cluster is not ready (COORDINATOR_LOAD_IN_PROGRESS), as after a
+// restart. Calls `on_wait` once, before the first retry.
+topic_restore start_topic_restore_when_ready(coordinators& directory, const std::string& topic,
+                                             const topic_restore_order& order,
+                                             const std::function<void(const failure&)>& on_wait);
 // The partitions that do not serve their records yet.
 std::vector<restored_partition> loading_partitions(net::client& client, const topic_restore& started);
 

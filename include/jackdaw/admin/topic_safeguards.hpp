@@ -14,12 +14,14 @@ struct topic_safeguards {
   std::optional<bool> is_protected;
   std::optional<std::int64_t> undo_ms;  // 0: the cluster has no undo period, or does not upload the topic
   bool covers_all_records = true;       // false: a tiered topic that uploads only rolled segments, or none
+  // Why records may be missing from the object store, as a clause. Empty if all brokers report that uploads work.
+  std::string upload_problem = {};
 };
 
 // Sends no request that the broker would log as an authorization failure, if the caller can describe the topic.
 topic_safeguards read_topic_safeguards(net::client& client, const std::string& topic);
 
-// One sentence: whether deleted records can be restored.
+// States whether deleted records can be restored.
 std::string describe_undo(const topic_safeguards& safeguards);
 
 }  // namespace jackdaw::admin

@@ -6,6 +6,9 @@
 #include <iterator>
 #include <tuple>
 
+#include "config_findings.hpp"
+#include "jackdaw/admin/authorized_operations.hpp"
+#include "jackdaw/admin/configs.hpp"
 #include "jackdaw/admin/link_findings.hpp"
 #include "jackdaw/admin/node_problems.hpp"
 #include "jackdaw/admin/nodes.hpp"
@@ -92,6 +95,51 @@ health_findings node_findings(net::client& client, const statistics& measured, o
   return out;
 }
 
+// The console's requests never use the advertised addresses, so they succeed even if every client fails.
+void check_advertised_ports(net::client& client, const std::vector<listed_node>& brokers, cluster_overview& out,
+                            omissions& omitted) {
+  std::set<broker_id> responding;
+  for (const auto& broker : brokers) {
+    if (!out.cluster.unresponsive.contains(broker.id)) responding.insert(broker.id);
+  }
+  auto configs = read_broker_configs(client, responding, {"listeners"});
+  broker_ids differing;
+  for (const auto& broker : brokers) {
+    const auto values = configs.find(broker.id);
+    if (values == configs.end()) continue;
+    if (!values->second) {
+      omitted.push_back({broker.id, std::string(values->second.error().reason())});
+      continue;
+    }
+    const auto listeners = (*values->second)["listeners"].text.value_or("");
+    const auto problem = listeners.empty() ? std::nullopt : advertised_port_differs(broker, listeners);
+    if (!problem) continue;
+    // Behind a port mapping, all brokers would have the same finding.
+    if (differing.empty()) out.findings.emplace_back(finding_from(*problem)).severity = finding_severity::info;
+    differing.push_back(broker.id);
+  }
+  if (!differing.empty())
+    out.unchecked.push_back("The console cannot test whether clients can reach " + name_brokers(differing) + ".");
+}
+
+void check_idle_throttle(net::client& client, health_findings& out, omissions& omitted) {
+  const auto found = find_throttle_rates(client, &omitted);
+  if (!found.is_set() || !list_moves(client).empty()) return;
+  const auto problem = replication_throttled(found);
+  out.push_back({problem.name, finding_severity::info, problem.found, affected_type::reassignment, {}});
+}
+
+// Sends no request that would be denied, because each refresh would log an authorization failure.
+void check_broker_configs(net::client& client, const std::vector<listed_node>& brokers, cluster_overview& out,
+                          omissions& omitted) {
+  if (!allows(authorized_cluster_operations(client), metadata::acl_operation::describe_configs)) {
+    out.unchecked.emplace_back("Advertised ports and replication throttles require DESCRIBE_CONFIGS on the cluster.");
+    return;
+  }
+  check_advertised_ports(client, brokers, out, omitted);
+  if (out.cluster.controller != broker_id{}) check_idle_throttle(client, out.findings, omitted);
+}
+
 bool is_assigned_records(const group_description& group, const std::vector<topic_statistics>& topics) {
   for (const auto& member : group.members) {
     for (const auto& assigned : member.assigned) {
@@ -150,8 +198,8 @@ health_status overview_status(const health_findings& sorted, bool is_complete) {
 
 cluster_overview read_overview(net::client& client, std::chrono::seconds stuck_after, omissions& omitted) {
   cluster_overview out;
-  for (const auto& node : list_nodes(client, node_kind::broker).nodes)
-    out.bootstrap_servers.push_back(to_string(node.at));
+  const auto brokers = list_nodes(client, node_kind::broker).nodes;
+  for (const auto& node : brokers) out.bootstrap_servers.push_back(to_string(node.at));
   auto measured =
       read_statistics(client, {.topics = true, .groups = true, .health = true, .stuck_after = stuck_after}, omitted);
   out.cluster = measured.cluster;
@@ -159,8 +207,17 @@ cluster_overview read_overview(net::client& client, std::chrono::seconds stuck_a
   for (const auto& some :
        {degraded_findings(measured), client_findings(measured), uncommitted_findings(client, measured, stuck_after)})
     out.findings.insert(out.findings.end(), some.begin(), some.end());
+  if (out.cluster.has_hidden_resources)
+    out.unchecked.emplace_back("Topics and groups on which you lack DESCRIBE were not checked.");
+  if (out.cluster.may_describe) {
+    const auto checked = attempt([&] { check_broker_configs(client, brokers, out, omitted); });
+    if (!checked) omitted.push_back({broker_id{}, std::string(checked.error().reason())});
+  } else {
+    out.unchecked.emplace_back(
+        "Only your topics and groups were checked. The other checks and the charts require DESCRIBE on the cluster.");
+  }
   std::ranges::stable_sort(out.findings, {}, &health_finding::severity);
-  out.status = overview_status(out.findings, omitted.empty() && out.cluster.may_describe);
+  out.status = overview_status(out.findings, omitted.empty() && out.unchecked.empty());
 
   out.totals = overview_totals_of(measured);
   std::erase_if(measured.topics, [](const auto& topic) { return topic.is_internal; });

@@ -1,5 +1,6 @@
 #include "jackdaw/admin/authorized_operations.hpp"
 
+#include <algorithm>
 #include <limits>
 
 #include "jackdaw/protocol/messages/describe_cluster.hpp"
@@ -44,6 +45,11 @@ std::vector<std::string> describable_resources(net::client& client, metadata::re
 }
 
 }  // namespace
+
+bool allows(const authorized_operations& permissions, metadata::acl_operation operation) {
+  return std::ranges::any_of(
+      permissions, [operation](const auto& entry) { return std::ranges::count(entry.second, operation) != 0; });
+}
 
 authorized_operations authorized_cluster_operations(net::client& client) {
   protocol::describe_cluster_request request;

@@ -82,6 +82,12 @@ topic_restore send_topic_restore(net::client& client, const std::string& topic, 
     exists.code = code;
     throw failure(exists);
   }
+  if (code == protocol::error_code::coordinator_load_in_progress) {
+    // The general advice for this code is about coordinators.
+    failure not_ready(failure_kind::failed, std::string(response.body.error_message.value_or("")));
+    not_ready.code = code;
+    throw failure(not_ready);
+  }
   if (code != protocol::error_code::none)
     throw refused("failed to restore " + topic_named(topic), code, response.body.error_message);
   auto plan = topic_restore_of(name, response.body);
@@ -135,6 +141,22 @@ topic_restore start_topic_restore(coordinators& directory, const std::string& to
     if (!committed) started.failures.emplace_back(committed.error().reason());
   }
   return started;
+}
+
+topic_restore start_topic_restore_when_ready(coordinators& directory, const std::string& topic,
+                                             const topic_restore_order& order,
+                                             const std::function<void(const failure&)>& on_wait) {
+  using clock = net::client::clock;
+  const auto deadline = clock::now() + std::chrono::minutes(2);
+  for (bool is_first = true;; is_first = false) {
+    auto started = attempt([&] { return start_topic_restore(directory, topic, order); });
+    if (started) return std::move(*started);
+    if (started.error().code != protocol::error_code::coordinator_load_in_progress || clock::now() >= deadline)
+      throw failure(started.error());
+    if (is_first) on_wait(started.error());
+    // Each attempt reads the checkpoint from the store.
+    for (const auto retry_at = clock::now() + std::chrono::seconds(2); clock::now() < retry_at;) directory.pause();
+  }
 }
 
 std::vector<restored_partition> loading_partitions(net::client& client, const topic_restore& started) {

@@ -1,8 +1,11 @@
 #include "jackdaw/admin/topic_safeguards.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
 #include <map>
 
+#include "jackdaw/admin/activity.hpp"
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/authorized_operations.hpp"
 #include "jackdaw/admin/brokers_up.hpp"
@@ -15,9 +18,7 @@ namespace jackdaw::admin {
 namespace {
 
 bool may_describe_configs(const authorized_operations& permissions) {
-  return std::ranges::any_of(permissions, [](const auto& entry) {
-    return std::ranges::count(entry.second, metadata::acl_operation::describe_configs) != 0;
-  });
+  return allows(permissions, metadata::acl_operation::describe_configs);
 }
 
 // The shortest of all brokers, because any of them can delete objects.
@@ -36,6 +37,26 @@ std::optional<std::int64_t> read_undo_period(net::client& client) {
   return shortest;
 }
 
+// A broker reports one example of its failing uploads, so any failure counts for every topic.
+std::string read_upload_problem(net::client& client) {
+  if (!allows(authorized_cluster_operations(client), metadata::acl_operation::describe))
+    return "checking the uploads requires DESCRIBE on the cluster";
+  const auto up = brokers_up(client);
+  omissions omitted;
+  for (const auto& [id, activity] : read_activity(client, {up.begin(), up.end()}, omitted)) {
+    const auto& store = activity.store;
+    if (store.failing_uploads > 0)
+      return fmt::format("uploads are failing on broker {} ({})", id.value(), store.upload_error);
+    if (store.is_remote_store_unverified)
+      return fmt::format("broker {} cannot verify the object store and uploads nothing", id.value());
+    if (!store.root_of_other_cluster.empty())
+      return "another cluster owns the root in the object store, so nothing is uploaded";
+    if (!store.stale_checkpoint_cause.empty())
+      return fmt::format("there is no recent checkpoint ({})", store.stale_checkpoint_cause);
+  }
+  return omitted.empty() ? "" : fmt::format("broker {} did not report its uploads", omitted.front().node.value());
+}
+
 }  // namespace
 
 topic_safeguards read_topic_safeguards(net::client& client, const std::string& topic) {
@@ -49,14 +70,20 @@ topic_safeguards read_topic_safeguards(net::client& client, const std::string& t
   const bool is_tiered = configs["remote.storage.enable"] == "true";
   const bool is_uploaded = is_tiered || backup == "all" || (backup == "compacted" && is_compacted);
   const bool has_objective = backup == "all" || configs["jackdaw.remote.max.local.only.ms"] != "-1";
-  return {configs[topic_protection_key] == "true", is_uploaded ? read_undo_period(client) : 0,
-          !is_tiered || (has_objective && configs["remote.log.copy.disable"] != "true")};
+  topic_safeguards out{configs[topic_protection_key] == "true", is_uploaded ? read_undo_period(client) : 0,
+                       !is_tiered || (has_objective && configs["remote.log.copy.disable"] != "true")};
+  if (out.undo_ms.value_or(0) > 0) out.upload_problem = read_upload_problem(client);
+  return out;
 }
 
 std::string describe_undo(const topic_safeguards& safeguards) {
   if (!safeguards.undo_ms) return "This is permanent, unless the cluster has an undo period and uploads the topic.";
   if (*safeguards.undo_ms == 0) return "This is permanent: no undo period covers the topic.";
   const auto period = format_long_duration(*safeguards.undo_ms);
+  if (!safeguards.upload_problem.empty()) {
+    return fmt::format("This can be permanent: {}. The undo period of {} covers only records in the object store.",
+                       safeguards.upload_problem, period);
+  }
   if (safeguards.covers_all_records) return "The records can be restored for " + period + ".";
   return "The segments that are in tiered storage can be restored for " + period + "; later records can be lost.";
 }

@@ -53,14 +53,21 @@ std::optional<std::size_t> statistics_view::index_of(const uuid& topic) const {
 
 void statistics_view::add_topic(const metadata::topic* topic) {
   if (topic == nullptr) return;
-  if (may_describe_ && !may_describe_(*image, metadata::resource_type::topic, topic->name())) return;
+  if (may_describe_ && !may_describe_(*image, metadata::resource_type::topic, topic->name())) {
+    has_hidden_resources = true;
+    return;
+  }
   indexes_.emplace(topic->id(), topics.size());
   topics.push_back(topic);
 }
 
 void statistics_view::add_group(std::string_view name, const coordinator::group_entry* entry) {
   if (entry == nullptr) return;
-  if (!may_describe_ || may_describe_(*image, metadata::resource_type::group, name)) groups.push_back({name, entry});
+  if (may_describe_ && !may_describe_(*image, metadata::resource_type::group, name)) {
+    has_hidden_resources = true;
+    return;
+  }
+  groups.push_back({name, entry});
 }
 
 }  // namespace jackdaw::broker

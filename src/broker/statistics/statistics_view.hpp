@@ -69,6 +69,7 @@ class statistics_view {
   // Sorted by name.
   std::vector<const metadata::topic*> topics;
   std::vector<group> groups;
+  bool has_hidden_resources = false;  // the authorizer has excluded a topic or a group
 
  private:
   void add_topic(const metadata::topic* topic);

@@ -50,9 +50,15 @@ task<> repeat_backup_step(std::shared_ptr<led_backup> led, backup_step_kind kind
     if (led->has_ended) break;
     led->hold_removals();
     step.retries.record(led->shard, kind.operation, subject, outcome);
-    if (outcome) continue;
-    if (outcome.error().code != errc::closed)
+    const bool is_upload = kind.step == &led_backup::upload;
+    if (outcome) {
+      if (is_upload) led->upload_error.clear();
+      continue;
+    }
+    if (outcome.error().code != errc::closed) {
       led->partitions.tiering_counters().events.add<metrics::metric::remote_backup_errors>();
+      if (is_upload) led->upload_error = outcome.error().detail;
+    }
     co_await pause_until(led->shard, step.retries.retry_at());
   }
   step.is_running = false;
@@ -235,6 +241,14 @@ void backup_leaders::release_pins(std::size_t directory) {
   for (const auto& [key, led] : led_) {
     const auto* p = led->pins.empty() ? nullptr : partitions_.find_open(key);
     if (p != nullptr && p->directory() == directory) led->release_pins();
+  }
+}
+
+void backup_leaders::add_failing_uploads(store_problems& out) const {
+  for (const auto& [key, led] : led_) {
+    if (!led->upload.is_running || led->upload_error.empty()) continue;
+    if (++out.failing_uploads == 1)
+      out.upload_error = fmt::format("{}-{}: {}", led->topic_name, key.partition.value(), led->upload_error);
   }
 }
 

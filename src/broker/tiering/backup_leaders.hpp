@@ -8,6 +8,7 @@
 #include "context/partition_key.hpp"
 #include "context/shard_context.hpp"
 #include "jackdaw/base/config.hpp"
+#include "jackdaw/base/store_problems.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
 #include "jackdaw/tier/checkpoint.hpp"
 
@@ -46,6 +47,7 @@ class backup_leaders {
 
   // An upper bound for the age of the oldest committed record that is not backed up.
   duration lag() const;
+  void add_failing_uploads(store_problems& out) const;
 
  private:
   using led_backup_ptr = std::shared_ptr<led_backup>;

@@ -62,6 +62,7 @@ struct led_backup {
   std::vector<backup_pin> pins;
   bool is_behind = false;  // requested records are not pinned yet
   remote_step upload, deletion;
+  std::string upload_error;  // of the upload that is being retried
 
   time_point upload_at = time_point::min();  // unless a checkpoint comes first
   time_point deadline;                       // of the uploads in progress

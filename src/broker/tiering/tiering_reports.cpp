@@ -1,10 +1,12 @@
 // What tiered storage adds to activity reports and to `jackdaw log explain`.
+#include "backup_leaders.hpp"
 #include "handlers/topics/log_outlook.hpp"
 #include "jackdaw/log/outlook.hpp"
 #include "jackdaw/metadata/remote_updates.hpp"
 #include "jackdaw/tier/restart_grace.hpp"
 #include "store_jobs.hpp"
 #include "tiered_logs.hpp"
+#include "tiering.hpp"
 #include "tiering_feature.hpp"
 #include "tiering_pools.hpp"
 #include "upload_status.hpp"
@@ -63,6 +65,7 @@ void tiering_feature::describe_node(activity_report& out) {
 void tiering_feature::describe_shard(activity_report& out) {
   if (!parts_) return;
   out.store.stale_checkpoint_cause = shard_.partitions.tiering_counters().stale_checkpoint_cause;
+  parts_->backups->add_failing_uploads(out.store);
   for (const auto& [id, remote] : shard_.image->remote_topics()) {
     const auto* topic = remote.is_tiered ? shard_.image->find_topic(id) : nullptr;
     for (std::int32_t i = 0; topic != nullptr && i < topic->partition_count(); ++i) {

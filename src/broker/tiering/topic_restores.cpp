@@ -18,6 +18,7 @@
 #include "partitions/topic_settings.hpp"
 #include "store_jobs.hpp"
 #include "tiering_feature.hpp"
+#include "tiering_pools.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -214,7 +215,16 @@ class topic_restorer {
       return stored;
     };
     const auto outcome = co_await run_upkeep_job(shard_, write, backup_listing_headroom);
-    co_return verdict_of_bucket(outcome);
+    co_return verdict_of_write(outcome);
+  }
+
+  // After a restart, the cluster writes nothing to the store until it has renewed its claim (tier/ownership.hpp).
+  controller::verdict verdict_of_write(const result<void>& outcome) const {
+    if (outcome || outcome.error().code != errc::closed || tiering_pools_of(shard_).remote_owner == owner_state::other)
+      return verdict_of_bucket(outcome);
+    return controller::refuse(code::coordinator_load_in_progress,
+                              "The cluster is verifying that it owns its root in the object store. After a restart, "
+                              "that usually takes less than a minute. Nothing was changed");
   }
 
   // With the caller's principal, for the controller's ACLs, quotas and events.

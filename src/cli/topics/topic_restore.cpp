@@ -164,7 +164,8 @@ void run_topic_restore(context& ctx, const topic_restore_options& o) {
                                 plan.losses.empty() ? "" : " --allow-incomplete"));
   }
   coordinators directory(ctx.client());
-  const auto started = start_topic_restore(directory, o.name, order);
+  const auto started = start_topic_restore_when_ready(
+      directory, o.name, order, [&ctx](const failure& cause) { ctx.note("waiting: " + std::string(cause.reason())); });
   print_topic_restore(ctx, started);
   if (!started.failures.empty()) {
     throw failure{exit_status::failed,

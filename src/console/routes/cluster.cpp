@@ -1,4 +1,5 @@
 // Brokers, log directories and the metadata quorum.
+#include "jackdaw/admin/activity.hpp"
 #include "jackdaw/admin/data_directories.hpp"
 #include "jackdaw/admin/nodes.hpp"
 #include "jackdaw/admin/quorum.hpp"
@@ -37,15 +38,18 @@ struct disk_row {
   std::optional<std::int64_t> size_bytes = {};
   std::optional<std::int64_t> free_bytes = {};
   std::optional<std::int64_t> volume_bytes = {};
+  std::optional<std::string> symptoms = {};
 };
 
 inline json_type describe(tag<disk_row>) {
   using T = disk_row;
-  return object_type("Disk",
-                     {field("broker", &T::broker), field("directory", &T::directory).searchable(),
-                      field("state", &T::state, "online, cordoned or offline"), field("replicas", &T::replicas),
-                      field("size_bytes", &T::size_bytes, "Of the replicas; null in clusters with more than 100,000"),
-                      field("free_bytes", &T::free_bytes), field("volume_bytes", &T::volume_bytes)});
+  return object_type(
+      "Disk",
+      {field("broker", &T::broker), field("directory", &T::directory).searchable(),
+       field("state", &T::state, "online, cordoned, saturated, slow or offline"), field("replicas", &T::replicas),
+       field("size_bytes", &T::size_bytes, "Of the replicas; null in clusters with more than 100,000"),
+       field("free_bytes", &T::free_bytes), field("volume_bytes", &T::volume_bytes),
+       field("symptoms", &T::symptoms, "The measurements of a slow or saturated disk")});
 }
 
 inline json_type describe(tag<admin::quorum_member>) {
@@ -99,6 +103,16 @@ disk_row disk_row_of(const admin::data_directory& d, bool has_replicas) {
   return row;
 }
 
+// A hung disk, and the disk of the metadata log, can lack a row.
+void add_disk_problem(std::vector<disk_row>& rows, broker_id broker, const disk_problem& problem) {
+  const auto found = std::ranges::find_if(
+      rows, [&](const disk_row& row) { return row.broker == broker.value() && row.directory == problem.directory; });
+  auto& row = found != rows.end() ? *found : rows.emplace_back(disk_row{broker.value(), problem.directory, {}});
+  if (row.state == "offline") return;
+  row.state = problem.is_slow ? "slow" : "saturated";
+  row.symptoms = problem.symptoms();
+}
+
 page<disk_row> list_disks(api_call& call, const nothing&) {
   const auto cluster = admin::read_statistics(call.client, {.brokers = true}, call.omitted).cluster;
   std::int64_t replicas = 0;
@@ -107,8 +121,18 @@ page<disk_row> list_disks(api_call& call, const nothing&) {
   constexpr std::int64_t listed_replicas_max = 100'000;
   std::optional<std::set<admin::topic_partition>> selected;
   if (replicas > listed_replicas_max) selected.emplace();
+  std::map<broker_id, admin::broker_activity> activities;
+  if (cluster.may_describe)
+    activities = admin::read_activity(call.client, {cluster.up.begin(), cluster.up.end()}, call.omitted);
+  auto queried = cluster.up;
+  for (const auto& [id, activity] : activities) {
+    // DescribeLogDirs would wait for the disk.
+    if (std::ranges::none_of(activity.disks, &disk_problem::is_hung)) continue;
+    queried.erase(id);
+    call.omitted.push_back({id, "a disk is not responding, so sizes and other log directories are not shown"});
+  }
   std::vector<disk_row> rows;
-  for (const auto& [id, directories] : admin::read_directories(call.client, cluster.up, selected)) {
+  for (const auto& [id, directories] : admin::read_directories(call.client, queried, selected)) {
     if (directories) {
       for (const auto& d : *directories) rows.push_back(disk_row_of(d, !selected));
     } else if (directories.error().code == protocol::error_code::cluster_authorization_failed) {
@@ -116,6 +140,9 @@ page<disk_row> list_disks(api_call& call, const nothing&) {
     } else {
       call.omitted.push_back({id, std::string(directories.error().reason())});
     }
+  }
+  for (const auto& [id, activity] : activities) {
+    for (const auto& problem : activity.disks) add_disk_problem(rows, id, problem);
   }
   return paginate(call.list, std::move(rows));
 }

@@ -109,7 +109,8 @@ inline json_type describe(tag<admin::affected_type>) {
                        {"topic", T::topic},
                        {"group", T::group},
                        {"transaction", T::transaction},
-                       {"link", T::link}});
+                       {"link", T::link},
+                       {"reassignment", T::reassignment}});
 }
 
 json_type describe(tag<admin::health_finding>) {
@@ -170,6 +171,7 @@ inline json_type describe(tag<admin::cluster_overview>) {
   };
   const auto brokers = +[](const T& o) { return o.cluster.up.size() + o.cluster.down.size(); };
   const auto responding = +[](const T& o) { return o.cluster.up.size() - o.cluster.unresponsive.size(); };
+  const auto has_hidden = +[](const T& o) { return o.cluster.has_hidden_resources; };
   const auto may_describe = +[](const T& o) { return o.cluster.may_describe; };
   return object_type(
       "Overview",
@@ -179,6 +181,9 @@ inline json_type describe(tag<admin::cluster_overview>) {
        computed("brokers", brokers, "Registered brokers"), computed("brokers_up", responding, "Brokers that responded"),
        field("status", &T::status, "unknown: no problem was found, but some checks could not run"),
        computed("can_describe_cluster", may_describe, "If false, disks, certificates and voters were not checked"),
+       computed("has_hidden_resources", has_hidden,
+                "Whether topics or groups exist that the caller may not describe; false without can_describe_cluster"),
+       field("unchecked", &T::unchecked, "The checks that could not run, besides those in `omitted`"),
        field("findings", &T::findings, "The most severe first"), field("totals", &T::totals, "Without internal topics"),
        computed("busiest_topics", overview_topics), computed("lagging_groups", overview_groups)});
 }

@@ -67,6 +67,9 @@ export async function startCluster({ secured = false, args = [] } = {}) {
       await command(`start ${node}`);
       down.delete(node);
     },
+    /** Only for a cluster that the test closes afterwards. */
+    pause: (node) => command(`pause ${node}`),
+    misadvertise: (node) => command(`misadvertise ${node}`),
     async close() {
       for (const child of clients) child.kill('SIGKILL');
       server.stdin.end();

@@ -5,8 +5,8 @@
         topics = cluster.api().get('/topics', q='ord')['items']
         cluster.api(node=2, user='alice').delete('/topics/orders', status=403)
 
-`console.py serve` runs a cluster for the browser tests. It prints one line of JSON, executes `kill N`, `stop N` and `start N`
-from standard input, and exits at EOF."""
+`console.py serve` runs a cluster for the browser tests. It prints one line of JSON, executes `kill N`, `stop N`, `start N`,
+`pause N` and `misadvertise N` from standard input, and exits at EOF."""
 import argparse
 import base64
 import collections
@@ -14,7 +14,9 @@ import contextlib
 import http.client
 import json
 import pathlib
+import re
 import signal
+import socket
 import subprocess
 import sys
 import urllib.parse
@@ -22,7 +24,7 @@ import urllib.parse
 if not __package__:   # run as a program
     sys.path[0] = str(pathlib.Path(__file__).resolve().parents[1])
 
-from support import kafka
+from support import kafka, preload
 from support.broker import BIN, Broker, free_port
 from support.three_nodes import CLUSTER_ID
 from support.waiting import wait_until
@@ -204,6 +206,20 @@ class Consoles:
             self.brokers[node].launch()
         self.wait_until_ready()
 
+    def pause(self, node: int) -> None:
+        self.brokers[node].process.send_signal(signal.SIGSTOP)
+
+    def misadvertise(self, node: int) -> None:
+        """Restarts the node with an advertised client port that this process reserves, and that refuses connections."""
+        broker = self.brokers[node]
+        self.reserved = socket.socket()
+        self.reserved.bind(('127.0.0.1', 0))
+        inter_broker = re.findall(r'NODES://[\d.:]+', (broker.folder / 'server.properties').read_text())[0]
+        self.stop(node)
+        broker.arguments += ['--override', f'advertised.listeners=CLIENTS://127.0.0.1:{self.reserved.getsockname()[1]},{inter_broker}']
+        broker.launch()
+        wait_until(lambda: self.is_ready(node), 'the node to start')
+
 
 def serve():
     parser = argparse.ArgumentParser()
@@ -212,17 +228,24 @@ def serve():
     parser.add_argument('--secured', action='store_true')
     parser.add_argument('--read-only', action='store_true')
     parser.add_argument('--set', action='append', default=[], metavar='KEY=VALUE')
+    parser.add_argument('--hang-flag', type=pathlib.Path, metavar='FILE', help='no fsync returns while this file exists')
     options = parser.parse_args()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit())   # so that the nodes are stopped
     settings = PLAIN_BROKER + options.set if options.secured else options.set
-    with Consoles(options.nodes, options.secured, options.read_only, settings) as cluster:
+    cluster = Consoles(options.nodes, options.secured, options.read_only, settings)
+    if options.hang_flag:
+        environment = {**preload.build('hung_sync.c', str(options.hang_flag.parent)), 'HANG_FLAG': str(options.hang_flag)}
+        for broker in cluster.brokers.values():
+            broker.environment = environment
+    with cluster:
         print(json.dumps({'urls': {node: cluster.url(node) for node in cluster.nodes}, 'bootstrap': cluster.servers(),
                           'registry': cluster.registry(), 'users': USERS if cluster.secured else {},
                           'librdkafka': PLAIN_CLIENT if cluster.secured else {},
                           'client_config': cluster.client_config(), 'cli': cluster.cli()}), flush=True)
         for line in sys.stdin:
             command, node = line.split()
-            {'kill': cluster.kill, 'stop': cluster.stop, 'start': cluster.start}[command](int(node))
+            {'kill': cluster.kill, 'stop': cluster.stop, 'start': cluster.start, 'pause': cluster.pause,
+             'misadvertise': cluster.misadvertise}[command](int(node))
             print(json.dumps({'ok': True}), flush=True)
 
 

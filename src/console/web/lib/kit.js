@@ -11,7 +11,7 @@ export * from './layout.js';
 export { errorNotice, errorState, load, loading } from './load.js';
 export { anyOf, checkedDenialOf, onCluster, onGroup, onTopic } from './permissions.js';
 export { href, navigate, setQuery } from './route.js';
-export { pagedTable, table } from './table.js';
+export { pagedTable, table, unavailable } from './table.js';
 
 /** @typedef {import('./dom.js').Child} Child */
 /** @typedef {import('./route.js').Page} Page */

@@ -1,6 +1,6 @@
 // Data from the API with its loading, error and stale states.
 import { button } from './actions.js';
-import { ApiError, hooks, isAbort, messageOf, session } from './api.js';
+import { ApiError, hooks, isAbort, messageOf, servingNode, session } from './api.js';
 import { h, patch } from './dom.js';
 import { sentence } from './format.js';
 import { emptyState, link, notice, prose } from './layout.js';
@@ -9,6 +9,8 @@ import { currentPage, href } from './route.js';
 /** @import { Child } from './dom.js' */
 
 const defaultPollMs = 5000;
+// A paused node accepts connections, so a request to it fails only at its timeout.
+const overdueMs = 10_000;
 
 export const loading = () => h('div', { class: 'loading', role: 'status', 'aria-label': 'Loading' });
 
@@ -40,43 +42,63 @@ const isTransient = (error) => error instanceof ApiError && (!error.status || er
  * Create forms, charts, paged tables and nested loads once, outside `render`; `render` may include them.
  * @template [T=any]
  * @param {(signal: AbortSignal) => Promise<T>} read @param {(data: T) => Child} render
- * @param {{ poll?: number, fallback?: (state: Child) => Child }} [options] `fallback` wraps the loading and error
- *   states, for example to add the page header.
+ * @param {{ poll?: number, fallback?: (state: Child) => Child, stale?: (data: T, cause: string) => Child }} [options]
+ *   `fallback` wraps the loading and error states, for example to add the page header. `stale` renders the last data
+ *   again when it can no longer be updated.
  */
-export function load(read, render, { poll = defaultPollMs, fallback = (state) => state } = {}) {
+export function load(read, render, { poll = defaultPollMs, fallback = (state) => state, stale } = {}) {
   const element = h('div', { class: 'stack' });
   const pageSignal = currentPage.signal;
   let controller = new AbortController();
   let timer = 0;
   let loadedAt = 0;
+  /** @type {T} */
+  let latest;
 
   async function update() {
     clearTimeout(timer);
     controller.abort();
     controller = new AbortController();
     const signal = AbortSignal.any([pageSignal, controller.signal]);
+    const overdue = setTimeout(() => loadedAt && !signal.aborted && showStale(`${servingNode()} is not responding.`),
+      overdueMs);
     try {
       const data = await read(signal);
       signal.throwIfAborted();
       patch(element, () => render(data));
+      latest = data;
       loadedAt = Date.now();
-      hooks.stale(element);
+      clearStale();
     } catch (error) {
       if (signal.aborted || isAbort(error)) return;
       showFailure(error);
       if (isTransient(error)) return schedule();
       // Each denied request is written to the server log.
       if (error instanceof ApiError && error.status === 403) return;
+    } finally {
+      clearTimeout(overdue);
     }
     if (poll) schedule();
   }
 
+  /** @param {string} message */
+  function showStale(message) {
+    element.classList.add('stale');
+    hooks.stale(element, { since: loadedAt, message });
+    if (stale) patch(element, () => stale(latest, message));
+  }
+
+  function clearStale() {
+    element.classList.remove('stale');
+    hooks.stale(element);
+  }
+
   /** @param {unknown} error */
   function showFailure(error) {
-    if (loadedAt && isTransient(error)) return hooks.stale(element, { since: loadedAt, message: messageOf(error) });
+    if (loadedAt && isTransient(error)) return showStale(messageOf(error));
     if (!(error instanceof ApiError)) console.error(error);
     loadedAt = 0;
-    hooks.stale(element);
+    clearStale();
     patch(element, () => fallback(errorState(error, update)));
   }
 

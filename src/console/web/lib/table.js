@@ -33,6 +33,11 @@ import { currentPage, setQuery } from './route.js';
  */
 /** @typedef {{ sort?: string, order: string, change: (state: Query) => unknown }} Sorting */
 
+/** Replaces a table's `empty` state when rows may be missing. @type {Parameters<typeof emptyState>[0]} */
+export const unavailable = {
+  icon: 'warning', title: 'Unavailable', text: 'Part of the cluster did not respond, so entries may be missing.',
+};
+
 /** @param {Column<any>} column */
 const classOf = ({ type, optional }) => `${type ?? ''} ${optional ? 'optional' : ''}`;
 
@@ -118,11 +123,14 @@ export function pagedTable(options) {
 
   /** @type {TableOptions<T>['empty']} */
   const noMatch = { icon: 'search', title: 'No matches', text: 'Change the search or the filters.' };
-  const body = load(read, (list) => {
-    const empty = fields.some(({ name }) => get(name)) ? noMatch : options.empty;
+  /** @param {any} list */
+  function render(list) {
+    const none = fields.some(({ name }) => get(name)) ? noMatch : options.empty;
+    const empty = list.partial ? unavailable : none;
     return [summary?.(list), table({ ...options, empty, rows: list.items, sorting: { ...sorting(), change } }),
       pager(list, change)];
-  }, { poll });
+  }
+  const body = load(read, render, { poll, stale: (list) => render({ ...list, partial: true }) });
   const controls = fields.map((filter) => field({
     hideLabel: filter.type !== 'checkbox',
     ...filter,

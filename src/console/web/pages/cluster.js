@@ -1,9 +1,11 @@
 // #/cluster/TAB and #/cluster/brokers/ID.
 import {
-  actionButton, api, badge, format, h, href, link, load, mono, notFound, onCluster, pagedTable, pageHeader, progress,
-  row, stat, stats, table, tabs,
+  actionButton, api, badge, format, h, href, link, load, mono, muted, notFound, onCluster, pagedTable, pageHeader,
+  progress, row, stat, stats, table, tabs,
 } from '../lib/kit.js';
 import { balance, balanceNeeds, unfinishedBalance } from './cluster/balance.js';
+import { production } from './cluster/production.js';
+import { clientTable } from './cluster/clients.js';
 import { reassignments } from './cluster/reassignments.js';
 import { brokerLink, electLeaders } from './cluster/replicas.js';
 import { settings } from './topics/settings.js';
@@ -14,7 +16,7 @@ import transactions from './transactions.js';
 /** @type {Record<string, Parameters<typeof badge>[1]>} */
 const tones = {
   up: 'ok', online: 'ok', leader: 'info', slow: 'warning', unresponsive: 'warning', excluded: 'danger',
-  fenced: 'danger', offline: 'danger',
+  fenced: 'danger', offline: 'danger', saturated: 'warning',
 };
 const stateBadge = (/** @type {string} */ state) => badge(format.label(state), tones[state]);
 
@@ -40,12 +42,15 @@ const brokers = () => pagedTable({
   ],
 });
 
+// The threshold of the finding `disk_nearly_full`.
+const nearlyFull = 0.8;
+
 /** @param {any} disk */
 function usage({ free_bytes: free, volume_bytes: volume }) {
   if (!volume || free === null) return null;
   const value = 1 - Number(free) / Number(volume);
   const text = `${format.percent(value)} of ${format.bytes(volume)}`;
-  return progress({ label: 'Volume usage', value, text, tone: value > 0.9 ? 'danger' : 'info' });
+  return progress({ label: 'Volume usage', value, text, tone: value > nearlyFull ? 'danger' : 'info' });
 }
 
 const disks = () => pagedTable({
@@ -54,7 +59,7 @@ const disks = () => pagedTable({
   columns: [
     { title: 'Broker', sort: 'broker', cell: (d) => brokerLink(d.broker) },
     { title: 'Log directory', sort: 'directory', cell: (d) => mono(d.directory) },
-    { title: 'State', sort: 'state', cell: (d) => stateBadge(d.state) },
+    { title: 'State', sort: 'state', cell: (d) => row(stateBadge(d.state), d.symptoms && muted(d.symptoms)) },
     { title: 'Replicas', sort: 'replicas', type: 'number', optional: true, cell: (d) => format.number(d.replicas) },
     { title: 'Log size', sort: 'size_bytes', type: 'number', optional: true, cell: (d) => format.bytes(d.size_bytes) },
     { title: 'Free', sort: 'free_bytes', type: 'number', cell: (d) => format.bytes(d.free_bytes) },
@@ -100,7 +105,7 @@ const brokerSettings = (id) => [
 ];
 
 /** @type {Record<string, (page: Page) => Child>} */
-const views = { brokers, disks, quorum, reassignments, transactions };
+const views = { brokers, clients: () => clientTable(), disks, quorum, reassignments, transactions, production };
 
 /** @param {Page} page */
 export default function cluster(page) {

@@ -15,14 +15,15 @@ const views = [
   { label: 'Rebalances', path: ['rebalances'], show: rebalanceTable },
 ];
 
-/** @param {import('./groups/list.js').Group} group */
-function summary({ type, state, members, topics, lag, lag_seconds: seconds, stuck_partitions: stuck }) {
+/** @param {import('./groups/list.js').Group & { partial: boolean }} group */
+function summary({ type, state, members, topics, lag, lag_seconds: seconds, stuck_partitions: stuck, partial }) {
+  const noOffsets = partial ? 'Offsets are unavailable' : 'No committed offsets';
   return stats(
     stat({ label: 'State', value: format.label(state), hint: `${format.label(type)} group` }),
     stat({ label: 'Members', value: format.number(members) }),
     stat({
       label: 'Lag', value: format.number(lag),
-      hint: topics ? `Records in ${format.count(topics, 'topic')}` : 'No committed offsets',
+      hint: topics ? `Records in ${format.count(topics, 'topic')}` : noOffsets,
     }),
     stat({
       label: 'Time lag', value: format.seconds(seconds), tone: stuck ? 'warning' : undefined,

@@ -1,25 +1,33 @@
 // #/
 import {
   api, badge, card, copyButton, format, grid, href, link, load, mono, notFound, pageHeader, row, stat, stats, table,
+  unavailable,
 } from '../lib/kit.js';
 import { eventColumns, eventKey } from './events/columns.js';
 import { charts } from './overview/charts.js';
 import { gettingStarted } from './overview/getting-started.js';
-import { health, statusBadge } from './overview/health.js';
+import { health, statusBadge, unknownHealth } from './overview/health.js';
 
 const groupsByLag = href(['groups'], { sort: 'lag', order: 'desc' });
 const topicsBy = (/** @type {string} */ sort) => href(['topics'], { sort, order: 'desc' });
+const brokerList = href(['cluster', 'brokers']);
 
-/** @param {any} overview */
-function tiles({ totals, brokers, brokers_up: up, controller }) {
+/** @param {any} overview @param {boolean} isStale */
+function brokersTile({ brokers, brokers_up: up, controller }, isStale) {
+  if (isStale) return stat({ label: 'Brokers', value: 'Unknown', href: brokerList });
+  return stat({
+    label: 'Brokers', value: `${up} of ${brokers}`, tone: up < brokers ? 'warning' : undefined,
+    hint: controller == null ? 'No active controller' : `Controller: node ${controller}`, href: brokerList,
+  });
+}
+
+/** @param {any} overview @param {boolean} isStale */
+function tiles(overview, isStale) {
+  const { totals } = overview;
   /** @param {(value: number | null) => string} show @param {number | null} value */
   const total = (show, value) => (totals.complete || value == null ? '' : '≥ ') + show(value);
   return stats(
-    stat({
-      label: 'Brokers', value: `${up} of ${brokers}`, tone: up < brokers ? 'warning' : undefined,
-      hint: controller == null ? 'No active controller' : `Controller: node ${controller}`,
-      href: href(['cluster', 'brokers']),
-    }),
+    brokersTile(overview, isStale),
     stat({
       label: 'Topics', value: format.number(totals.topics), href: href(['topics']),
       hint: [format.count(totals.partitions, 'partition'),
@@ -61,12 +69,13 @@ function groupState({ state, stuck_partitions: stuck }) {
   return stuck ? badge('Stuck', 'warning') : badge(format.label(state), state === 'Stable' ? 'ok' : 'info');
 }
 
-/** @param {any[]} rows */
-function laggingGroups(rows) {
+/** @param {any[]} rows @param {boolean} isPartial */
+function laggingGroups(rows, isPartial) {
   const title = 'Groups with the most lag';
   return card({ title, actions: link(groupsByLag, 'All groups') }, table({
     label: title, rows, key: ({ name }) => name,
-    empty: { icon: 'groups', title: 'No groups', text: 'A group appears when its first consumer joins.' },
+    empty: isPartial ? unavailable
+      : { icon: 'groups', title: 'No groups', text: 'Groups that you may describe appear here.' },
     columns: [
       { title: 'Group', type: 'truncate', cell: ({ name }) => link(href(['groups', name]), name) },
       { title: 'State', optional: true, cell: (group) => groupState(group) },
@@ -80,9 +89,9 @@ function recentEvents() {
   const title = 'Recent events';
   /** @param {import('../lib/kit.js').Child} content */
   const frame = (content) => card({ title, actions: link(href(['events']), 'All events') }, content);
-  return load((signal) => api.get('events', { max_events: 5 }, signal), ({ items }) => frame(table({
+  return load((signal) => api.get('events', { max_events: 5 }, signal), ({ items, partial }) => frame(table({
     label: title, rows: items, key: eventKey, columns: eventColumns({ brief: true }),
-    empty: { icon: 'events', title: 'No events' },
+    empty: partial ? unavailable : { icon: 'events', title: 'No events' },
   })), { fallback: frame });
 }
 
@@ -97,19 +106,25 @@ export default function overviewPage({ path, query }) {
   const events = recentEvents();
   /** Created only if the caller may read the history. @type {ReturnType<typeof charts> | undefined} */
   let history;
-  return load((signal) => api.get('overview', {}, signal), (overview) => {
+  /** @param {any} overview @param {string} [staleCause] */
+  function render(overview, staleCause) {
     const { totals, status, bootstrap_servers: servers, busiest_topics: topics } = overview;
-    const isNew = overview.can_describe_cluster && !overview.partial && !totals.size_bytes && !totals.remote_bytes
-      && !totals.groups;
+    const seesAll = overview.can_describe_cluster && !overview.has_hidden_resources && !overview.partial && !staleCause;
+    const isNew = seesAll && !totals.size_bytes && !totals.remote_bytes && !totals.groups;
     if (overview.can_describe_cluster && !isNew) history ??= charts(query);
     return [
-      pageHeader({ title, badges: statusBadge(status), description: address(servers), actions: history?.range }),
-      health(overview),
+      pageHeader({
+        title, badges: statusBadge(staleCause ? 'unknown' : status), description: address(servers),
+        actions: history?.range,
+      }),
+      staleCause ? unknownHealth(staleCause) : health(overview),
       isNew && gettingStarted(servers, topics[0]?.name),
-      tiles(overview),
+      tiles(overview, Boolean(staleCause)),
       history?.body,
-      !isNew && grid(busiestTopics(topics), laggingGroups(overview.lagging_groups)),
+      !isNew && grid(busiestTopics(topics), laggingGroups(overview.lagging_groups, overview.partial)),
       events,
     ];
-  }, { fallback: (state) => [pageHeader({ title }), state] });
+  }
+  return load((signal) => api.get('overview', {}, signal), render,
+    { fallback: (state) => [pageHeader({ title }), state], stale: render });
 }

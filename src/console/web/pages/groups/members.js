@@ -50,7 +50,7 @@ export function membersToStop(group) {
         h('p', null, 'Only an empty group can be changed. This list updates automatically. A killed or static member ',
           'remains until its session times out.'))
       : notice('ok', 'The group is empty, so it can be changed.')),
-    { poll: 1000 }));
+    { poll: 1000, stale: (_, cause) => notice('neutral', 'The members of the group are unknown. ', cause) }));
 }
 
 /**

@@ -1,13 +1,14 @@
 // The dialog that previews and starts the restore of a topic from the bucket.
 import {
-  api, button, dialog, field, format, formDialog, grid, h, href, load, muted, navigate, notice, row, sleep, table,
-  toast,
+  api, ApiError, button, dialog, field, fill, format, formDialog, grid, h, href, load, muted, navigate, notice, row,
+  sleep, table, toast,
 } from '../../lib/kit.js';
 
 /** @typedef {{ partition: number, start: number, end: number, size_bytes: number }} Partition */
 /** @typedef {{ topic: string, partitions: number, deleted_ms: number }} Deleted */
 
 const previewRows = 100;
+const readyTimeoutMs = 120_000;
 
 /** @param {import('../../lib/kit.js').Values} values @param {Deleted} [deleted] */
 const requestOf = ({ time, records, name, retention, groups, incomplete }, deleted) => ({
@@ -37,10 +38,35 @@ async function reportProgress(topic, planned) {
 }
 
 /**
+ * Retries while the cluster is not ready, as after a restart. Such an attempt changes nothing.
+ * @param {string} topic @param {unknown} request
+ * @param {HTMLElement} status Shows the wait, which ends when its dialog closes.
+ */
+async function startWhenReady(topic, request, status) {
+  const deadline = Date.now() + readyTimeoutMs;
+  try {
+    for (;;) {
+      try {
+        return await api.post('topics/{topic}/restore', { topic }, request);
+      } catch (error) {
+        const isStarting = error instanceof ApiError && error.code === 'COORDINATOR_LOAD_IN_PROGRESS';
+        if (!isStarting || Date.now() > deadline) throw error;
+        fill(status, notice('info', h('strong', null, 'Waiting to start the restore. '), error.message));
+        await sleep(2000);
+        if (!status.isConnected) throw error;
+      }
+    }
+  } finally {
+    fill(status);
+  }
+}
+
+/**
  * @param {string} [existing] A topic that still exists, so that its restore needs another name.
  * @param {Deleted} [deleted]
  */
 export function restoreTopic(existing, deleted) {
+  const status = h('div', { class: 'stack', role: 'status' });
   formDialog({
     title: 'Restore topic', submit: 'Restore',
     async preview(values) {
@@ -69,8 +95,7 @@ export function restoreTopic(existing, deleted) {
       ];
     },
     async onSubmit(values) {
-      const started = await api.post('topics/{topic}/restore', { topic: values.topic.trim() },
-        requestOf(values, deleted));
+      const started = await startWhenReady(values.topic.trim(), requestOf(values, deleted), status);
       toast(`Restoring topic ${started.topic}`, { tone: 'info' });
       for (const text of started.failures) toast(`Offsets were not restored: ${text}`, { tone: 'danger' });
       reportProgress(started.topic, started.partitions).catch(() =>
@@ -100,7 +125,8 @@ export function restoreTopic(existing, deleted) {
       name: 'retention', label: 'Retention time', placeholder: 'As at that time',
       hint: 'Such as 12h or 30d; -1 is unlimited', attributes: { pattern: '-1|\\d+ ?(ms|s|m|min|h|d)' },
     })),
-  field({ name: 'groups', label: 'Restore the offsets of its consumer groups', type: 'checkbox' }));
+  field({ name: 'groups', label: 'Restore the offsets of its consumer groups', type: 'checkbox' }),
+  status);
 }
 
 export function chooseDeletedTopic() {
