@@ -70,6 +70,18 @@ test('resends a selection, then the rest, then nothing', async ({ page, ui, clus
   expect(await valuesOf(cluster, 'partly')).toEqual(numbered(3));
 });
 
+test('skips a record that was resent from its details', async ({ page, ui, cluster }) => {
+  await createQueue(cluster, 'single', numbered(2));
+  await ui.open('#/topics/single.dlq/records?record=0-1');
+  await click(dialogOf(page), 'Resend');
+  await Promise.all([page.waitForResponse('**/records/0/1/resend'),
+    click(page.getByRole('dialog', { name: 'Resend record' }), 'Resend')]);
+  await ui.open('#/topics/single.dlq/records');
+  await preview(page);
+  await resend(page);
+  expect(await valuesOf(cluster, 'single')).toEqual(numbered(2));
+});
+
 test('reports the name of a mistyped destination', async ({ page, ui, cluster }) => {
   await createQueue(cluster, 'typo', ['a']);
   await ui.open('#/topics/typo.dlq/records');

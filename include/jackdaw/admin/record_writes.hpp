@@ -22,6 +22,8 @@ struct resend_target {
   bool removes_dead_letter_headers = false;
   bool allows_uncommitted = false;
   std::optional<std::int64_t> expected_timestamp{};  // detects that another record has taken the offset
+  // Lets bulk resends skip a dead-letter record that returns unedited to its topic. Only for a client inside a node.
+  bool commits_progress = false;
 };
 
 struct edited_header {

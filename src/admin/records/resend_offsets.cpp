@@ -198,6 +198,17 @@ std::optional<std::string> commit_resent_offsets(net::client& client, const rese
   return "Cannot commit the progress, so the next resend may repeat records: " + std::string(done.error().reason());
 }
 
+std::optional<std::string> commit_resent_record(net::client& node_client, const record_address& source) {
+  resend_request request;
+  request.search.topic = source.topic;
+  request.selection.push_back({source.partition, source.at});
+  request.skips_resent = false;
+  request.is_in_node = true;
+  resend_state state;
+  state.batch = {source.partition, {source.at}};
+  return commit_resent_offsets(node_client, request, state);
+}
+
 resend_lease_action update_resend_lease(net::client& client, const resend_request& request, write_state& writes,
                                         bool is_unused) {
   auto directory = resend_coordinators(client, request);

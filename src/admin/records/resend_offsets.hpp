@@ -14,6 +14,8 @@ std::optional<std::string> exclude_resent_offsets(net::client& client, const res
 // notice.
 std::optional<std::string> commit_resent_offsets(net::client& client, const resend_request& request,
                                                  const resend_state& state);
+// For a single dead-letter record that was written to its original topic. Returns a failure as a notice.
+std::optional<std::string> commit_resent_record(net::client& node_client, const record_address& source);
 
 // Commits the lease if the result requires that, which also checks that the caller can commit. A takeover replaces
 // `writes` with a new producer unless `is_unused`, so that a repeated call cannot continue its old plan as the holder.
