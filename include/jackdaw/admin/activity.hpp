@@ -10,6 +10,7 @@
 #include "jackdaw/admin/groups.hpp"
 #include "jackdaw/admin/requests.hpp"
 #include "jackdaw/admin/sick_brokers.hpp"
+#include "jackdaw/admin/usage.hpp"
 #include "jackdaw/base/corrupt_replica.hpp"
 #include "jackdaw/base/disk_problem.hpp"
 #include "jackdaw/base/store_problems.hpp"
@@ -52,6 +53,8 @@ struct broker_activity {
   std::int64_t longest_pause_ms = 0;
   std::vector<disk_problem> disks;
   sick_brokers sick;
+  std::int64_t file_descriptor_limit = 0;           // 0: not reported
+  std::map<std::string, std::string> file_systems;  // by data directory; an empty type is unknown
 };
 
 // One look. Times are milliseconds of any steady clock.
@@ -78,6 +81,7 @@ struct top_sample {
   std::int64_t without_leader = 0;
   std::map<topic_partition, partition> partitions;
   std::map<std::string, group> groups;
+  cluster_usage usage;
 };
 
 // Lacks the brokers that do not support the request, or deny it.

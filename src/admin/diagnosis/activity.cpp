@@ -54,6 +54,8 @@ broker_activity to_sample(broker_id from, const protocol::broker_activity& m) {
   for (const auto& u : m.unready_leaders)
     a.unready_leaders.push_back({std::string(u.topic), u.partition, std::string(u.obstacle)});
   for (const auto& d : m.disks) copy_disk_problem(d, a.disks.emplace_back());
+  a.file_descriptor_limit = m.file_descriptor_limit;
+  for (const auto& f : m.file_systems) a.file_systems.emplace(f.directory, f.type);
   a.pauses = m.pauses;
   a.longest_pause_ms = m.longest_pause_ms;
   copy_store_problems(m, a.store);
@@ -135,6 +137,11 @@ top_sample sample_cluster(coordinators& directory, const sample_scope& scope) {
   for (auto& b : out.brokers) {
     if (auto found = activity.extract(b.id)) b.activity = std::move(found.mapped());
   }
+  usage_scope wanted{.clients = true};
+  for (const auto& [topic, selected] : scope.partitions) wanted.topics.push_back(topic);
+  // Without activity, the brokers are not Jackdaw or the caller lacks DESCRIBE on the cluster.
+  if (std::ranges::any_of(out.brokers, [](const auto& b) { return b.activity.has_value(); }))
+    out.usage = read_usage(client, wanted);
   const auto partitions = sample_partitions(client.metadata(), scope, out);
   // Commits are read first, so that lag is never underestimated.
   sample_groups(directory, scope, out);

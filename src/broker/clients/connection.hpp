@@ -15,6 +15,7 @@
 #include "jackdaw/broker/shard.hpp"
 #include "known_rights.hpp"
 #include "relay_order.hpp"
+#include "usage_counts.hpp"
 
 namespace jackdaw::broker {
 
@@ -56,6 +57,8 @@ struct connection {
   time_point disk_throttled_until{};  // the delays of pipelined Produce requests add up here
   time_point opened{};
   time_point metadata_requested{};
+  usage_hint client_usage{};
+  usage_hint topic_usage{};
 };
 
 }  // namespace jackdaw::broker

@@ -97,8 +97,9 @@ void request::deliver(reply r) {
     shard_->observer->finish(*this, std::move(notes_));
   }
   // The connection may have gone while the request was away; its sink leads nowhere then.
-  const auto* from = client();
+  auto* from = client();
   if (from == nullptr) return;
+  count_usage(*from, r);
   // A client that revokes its own access still gets the result of that request.
   if (!from->refusal.empty() && api_->key != protocol::api_key::alter_user_scram_credentials &&
       api_->key != protocol::api_key::revoke_delegation_tokens)
@@ -123,6 +124,23 @@ void request::note_answer(const broker::connection& from, reply& r) {
   shard_->activity.slowest.add({began, took, header_.api_key, version(), std::string(cut_client_id(client_id())),
                                 from.info.peer_address, frame_bytes_, r.size_bytes()},
                                now.steady);
+}
+
+// A forwarded request is counted by the broker that its client is connected to. Before authentication, the principal is
+// unknown.
+void request::count_usage(broker::connection& from, const reply& r) {
+  if (is_exempt_ || skips_activity_ || !came_directly()) return;
+  if (from.login && !from.login->is_in()) return;
+  const usage_source source{from.info.peer_address, from.software_name, from.software_version};
+  const std::string_view name = from.from->name;
+  const auto now = shard_->now.steady;
+  const auto throttled = static_cast<std::uint64_t>(throttle_ms_);
+  auto& usage = shard_->usage;
+  usage.clients.add({name, client_id()}, source, {frame_bytes_, r.size_bytes(), 1, throttled}, now, from.client_usage);
+  topics_.for_each([&](const topic_bytes& bytes) {
+    usage.topics.add({name, client_id(), bytes.topic}, source, {bytes.in, bytes.out, 1, throttled}, now,
+                     from.topic_usage);
+  });
 }
 
 void request::log_answer(const broker::connection& from, const reply& r) const {

@@ -172,6 +172,7 @@ class request {
   void skip_quotas() noexcept { is_exempt_ = true; }
   // `activity` doesn't count the request.
   void skip_activity() noexcept { skips_activity_ = true; }
+  void count_topic(const topic_bytes& bytes) { topics_.add(bytes); }
   // A follower fetches by this request, not a client.
   void be_of_follower() noexcept { is_of_follower_ = true; }
 
@@ -239,6 +240,7 @@ class request {
   void refuse_bytes(const protocol::reader& in);
   void deliver(reply r);
   void note_answer(const broker::connection& from, reply& r);
+  void count_usage(broker::connection& from, const reply& r);
   void log_answer(const broker::connection& from, const reply& r) const;
 
   shard_state* shard_;
@@ -264,6 +266,7 @@ class request {
   unique_function<void(std::unique_ptr<request>)> requeue_;
   fenced_request fencing_;
   commit_timeout timeout_;
+  request_topics topics_;
   bool is_exempt_ = false;
   bool skips_activity_ = false;
   bool is_of_follower_ = false;

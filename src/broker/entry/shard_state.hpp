@@ -16,6 +16,7 @@
 #include "clients/derived_secrets.hpp"
 #include "clients/fetch_session.hpp"
 #include "clients/telemetry/client_telemetry.hpp"
+#include "clients/usage_table.hpp"
 #include "context/feature_list.hpp"
 #include "context/shard_context.hpp"
 #include "context/waits.hpp"
@@ -102,6 +103,7 @@ class shard_state final : public shard_context, private partition_events {
   replica_reports reports;
   client_quotas quotas;
   broker::activity activity;
+  shard_usage usage;
   client_telemetry telemetry;  // of the client instances that telemetry_owner_of() gives to this shard
   std::unordered_map<std::uint64_t, std::unique_ptr<fetch_operation>> fetches;  // parked or being read, by id
   std::vector<std::uint64_t> woken_fetches;  // they resume when the batch of events ends

@@ -264,6 +264,7 @@ task<> close_shard_logs(shard_state& s) {
 }  // namespace
 
 void shard::start(unique_function<void(result<void>)> ready) {
+  state_->usage.started = state_->env.read_clock();
   if (state_->id() != shard_id{0}) return ready({});
   if (const auto& mode = state_->server().kafka_import) {
     state_->image = mode->image;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <unordered_map>
 #include <utility>
 #include <vector>
@@ -14,8 +15,15 @@
 
 namespace jackdaw::broker {
 
+// When a leader last appended records, and when a consumer last received some. Nothing: not since startup.
+struct last_use {
+  std::optional<time_point> write;
+  std::optional<time_point> read;
+};
+
 struct metered_topic : metrics::topic_counters {
   traffic_meter meter;
+  last_use last;
 };
 using topic_counters_ptr = std::shared_ptr<metered_topic>;
 
@@ -50,6 +58,8 @@ class topic_traffic {
     topic.add<metrics::metric::bytes_in>(more.bytes_in);
     topic.add<metrics::metric::bytes_out>(more.bytes_out);
     topic.meter.add(more, now);
+    if (more.bytes_in != 0) topic.last.write = now;
+    if (more.bytes_out != 0) topic.last.read = now;
     unsampled_ += more;
   }
   // The topics that had traffic within traffic_meter::covered().
@@ -59,6 +69,13 @@ class topic_traffic {
       if (const auto counts = topic->meter.recent(now); counts != traffic_counts{}) active.emplace_back(id, counts);
     }
     return active;
+  }
+  std::vector<std::pair<uuid, last_use>> last_uses() const {
+    std::vector<std::pair<uuid, last_use>> used;
+    for (const auto& [id, topic] : topics_) {
+      if (topic->last.write || topic->last.read) used.emplace_back(id, topic->last);
+    }
+    return used;
   }
   // The traffic of all topics since the previous call.
   traffic_counts take_sample() noexcept { return std::exchange(unsampled_, {}); }

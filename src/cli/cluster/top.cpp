@@ -105,7 +105,7 @@ void top(context& ctx, const top_options& o) {
 
 void add_top(command app, context& ctx) {
   add_verb<top_options>(
-      app, ctx, "top", "Show live topic throughput, consumer lag and slow requests",
+      app, ctx, "top", "Show live topic throughput, consumer lag, clients and slow requests",
       [](command verb, top_options& o) {
         verb.add_option("-i,--interval", o.interval, "Refresh interval, over which rates are measured").show_default();
         verb.add_option("-t,--topic", o.topics, "Filter by topic or partition: topic or topic:0,2-4").repeatable();

@@ -4,6 +4,7 @@
 
 #include "jackdaw/admin/arguments.hpp"
 #include "kit/admin_names.hpp"
+#include "kit/client_table.hpp"
 #include "kit/listing.hpp"
 #include "top_view.hpp"
 
@@ -14,6 +15,8 @@ namespace {
 constexpr std::size_t header_lines = 2;   // the title and an empty line
 constexpr std::size_t section_lines = 2;  // a table's head and the empty line behind it
 constexpr std::size_t slowest_shown = 10;
+constexpr std::size_t clients_shown = 10;
+constexpr double least_load_to_throttle = 16 * 1024;  // above that of `top` itself
 
 cell shown(const rate& r, bool with_sign = false) {
   if (!r) return {};
@@ -143,6 +146,17 @@ std::string headline(const top_view& v, const std::string& title) {
   return out;
 }
 
+// The lines below the clients. The terminal may wrap them, because a truncated command would be wrong.
+std::vector<std::string> client_notes(const top_view& v) {
+  std::vector<std::string> notes;
+  for (const auto& omitted : v.without_clients)
+    notes.push_back("Clients of broker " + std::to_string(omitted.node.value()) + " are missing: " + omitted.reason);
+  if (v.clients.empty() || v.clients.front().load() < least_load_to_throttle) return notes;
+  if (const auto suggestion = suggest_quota(v.clients.front()))
+    notes.push_back("To throttle the first client: " + quota_command(*suggestion));
+  return notes;
+}
+
 // How many rows each list gets: as many as it has, the longest cut first.
 std::vector<std::size_t> share_rows(std::vector<std::size_t> wanted, std::size_t height) {
   if (height == 0) return wanted;
@@ -174,10 +188,16 @@ std::vector<std::size_t> share_rows(std::vector<std::size_t> wanted, std::size_t
 std::string to_screen(const top_view& view, const std::string& title, bool with_partitions, std::size_t width,
                       std::size_t height) {
   const auto scarce = short_memory(view);
-  const auto rows =
-      share_rows({view.brokers.size(), with_partitions ? view.partitions.size() : view.topics.size(),
-                  view.groups.size(), view.lags.size(), std::min(view.slowest.size(), slowest_shown), scarce.size()},
-                 height);
+  std::string notes;
+  std::size_t note_lines = 0;
+  for (const auto& note : client_notes(view)) {
+    notes += note + '\n';
+    note_lines += 1 + (width == 0 ? 0 : display_width(note) / width);
+  }
+  const auto rows = share_rows({view.brokers.size(), with_partitions ? view.partitions.size() : view.topics.size(),
+                                view.groups.size(), view.lags.size(), std::min(view.slowest.size(), slowest_shown),
+                                scarce.size(), std::min(view.clients.size(), clients_shown)},
+                               height > note_lines ? height - note_lines : height);
   std::string head = headline(view, title);
   if (width != 0 && display_width(head) > width) head.resize(width);
   std::string out = head + '\n';
@@ -187,12 +207,14 @@ std::string to_screen(const top_view& view, const std::string& title, bool with_
                          table_of(group_fields(), view.groups, false, rows[2]),
                          table_of(lag_fields(), view.lags, false, rows[3]),
                          table_of(slow_fields(), view.slowest, false, rows[4]),
-                         table_of(memory_fields(), scarce, false, rows[5])};
+                         table_of(memory_fields(), scarce, false, rows[5]),
+                         table_of(client_usage_fields(), view.clients, false, rows[6])};
   std::size_t lines = 1;
   for (const table& list : lists) {
     if (list.empty()) continue;
     out += '\n' + list.text(width);
   }
+  out += notes;
   if (height == 0) return out;
   // A terminal that is lower than the heads alone.
   for (std::size_t at = 0; at < out.size(); ++at) {
@@ -223,6 +245,9 @@ void print(protocol::json_printer& out, const top_view& v) {
   list("apis", api_fields(), v.apis);
   list("slowest_requests", slow_fields(), v.slowest);
   list("memory", memory_fields(), v.memory);
+  list("clients", client_usage_fields(), v.clients);
+  value("clients_max_error_per_s", v.client_error);
+  value("clients_are_partial", !v.without_clients.empty());
   out.end_object();
 }
 

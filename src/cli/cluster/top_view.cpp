@@ -30,6 +30,7 @@ class top_view_builder {
     for (const auto& b : now_.brokers) look_at(b);
     for (const auto& [key, p] : now_.partitions) look_at(key, p);
     for (const auto& [name, g] : now_.groups) look_at(name, g);
+    add_clients();
     const auto busier = [](const auto& a, const auto& b) { return a.produced.value_or(0) > b.produced.value_or(0); };
     std::stable_sort(out_.topics.begin(), out_.topics.end(), busier);
     std::stable_sort(out_.partitions.begin(), out_.partitions.end(), busier);
@@ -44,6 +45,15 @@ class top_view_builder {
 
  private:
   rate change(std::int64_t from, std::int64_t to) const { return per_second(to - from, now_.at_ms - before_->at_ms); }
+
+  // A sample of selected topics has no totals.
+  void add_clients() {
+    const auto& report = now_.usage;
+    out_.clients = report.clients.empty() ? report.by_topic : report.clients;
+    std::erase_if(out_.clients, [](const client_usage& c) { return c.load() <= 0; });
+    out_.client_error = report.max_error_per_second;
+    out_.without_clients = report.omitted;
+  }
 
   void look_at(const top_sample::broker& b) {
     auto& row = out_.brokers.emplace_back(top_view::broker{b.id, b.address, b.is_controller, 0, {}, b.activity});

@@ -185,6 +185,7 @@ void add_topic(command app, context& ctx) {
   add_verb<create_options>(noun, ctx, "create", "Create topics", declare_create, create);
   add_topic_list(noun, ctx);
   add_topic_describe(noun, ctx);
+  add_topic_clients(noun, ctx);
   add_verb<alter_options>(
       noun, ctx, "alter", "Change a topic's configuration",
       [](command verb, alter_options& o) {

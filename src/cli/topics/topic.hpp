@@ -8,8 +8,12 @@ namespace jackdaw::cli {
 
 void add_topic_list(command noun, context& ctx);
 void add_topic_describe(command noun, context& ctx);
+void add_topic_clients(command noun, context& ctx);
 void add_topic_elect(command noun, context& ctx);
 void add_topic_restore(command noun, context& ctx);
+
+// Lists the topics in the client's metadata with their last write and last read.
+void print_topic_usage(context& ctx, bool with_internal);
 
 // On a terminal, first shows how the changes can lose records and asks for confirmation.
 void confirm_and_change_configs(context& ctx, const resource& of, const std::vector<config_change>& changes,

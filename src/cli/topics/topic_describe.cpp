@@ -14,11 +14,13 @@ namespace {
 
 struct list_topics_options {
   bool internal = false;
+  bool with_usage = false;
 };
 
 void list_topics(context& ctx, const list_topics_options& o) {
   auto& client = ctx.client();
   need(client.refresh_metadata(std::nullopt));
+  if (o.with_usage) return print_topic_usage(ctx, o.internal);
   table rows({{"topic"}, {"partitions"}, {"replicas"}, {"under_replicated"}, {"id"}});
   for (const auto& [name, topic] : client.metadata().topics()) {
     if (topic.is_internal && !o.internal) continue;
@@ -221,7 +223,10 @@ void describe(context& ctx, const describe_topics_options& o) {
 void add_topic_list(command noun, context& ctx) {
   add_verb<list_topics_options>(
       noun, ctx, "list", "List topics",
-      [](command verb, list_topics_options& o) { verb.add_flag("--internal", o.internal, "Include internal topics"); },
+      [](command verb, list_topics_options& o) {
+        verb.add_flag("--internal", o.internal, "Include internal topics");
+        verb.add_flag("--usage", o.with_usage, "Show the last write and the last read");
+      },
       list_topics);
 }
 

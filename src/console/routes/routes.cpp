@@ -35,6 +35,8 @@ const route_table& api_routes() {
     add_quota_routes(routes);
     add_audit_routes(routes);
     add_cluster_routes(routes);
+    add_client_routes(routes);
+    add_production_routes(routes);
     add_transaction_routes(routes);
     add_link_routes(routes);
     add_openapi_route(routes);

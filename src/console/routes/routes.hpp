@@ -26,6 +26,8 @@ void add_authorized_operation_routes(route_table& routes);
 void add_quota_routes(route_table& routes);
 void add_audit_routes(route_table& routes);
 void add_cluster_routes(route_table& routes);
+void add_client_routes(route_table& routes);
+void add_production_routes(route_table& routes);
 void add_transaction_routes(route_table& routes);
 void add_link_routes(route_table& routes);
 

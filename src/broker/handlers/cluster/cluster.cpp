@@ -9,6 +9,7 @@
 #include "handlers/handler_waits.hpp"
 #include "handlers/monitoring/activity.hpp"
 #include "handlers/monitoring/cluster_events.hpp"
+#include "handlers/monitoring/usage.hpp"
 #include "handlers/topics/internal_topics.hpp"
 #include "jackdaw/protocol/hidden_replicas_tag.hpp"
 #include "jackdaw/protocol/messages/describe_cluster.hpp"
@@ -133,6 +134,11 @@ task<> handle_describe_cluster(request_ptr r) {
   add_brokers(answer, *image, c->info.listener, asked.include_fenced_brokers);
   if (const auto* tag = asked.unknown_tags.find(events::describe_cluster_tag))
     co_return co_await respond_with_events(std::move(r), std::move(answer), events::decode_query(tag->value));
+  if (const auto* tag = asked.unknown_tags.find(protocol::usage_tag)) {
+    auto query = protocol::decode_message<protocol::usage_query>(tag->value, 0);
+    if (!query) co_return r->close_connection("malformed usage query in a DescribeCluster request");
+    co_return co_await respond_with_usage(std::move(r), std::move(answer), std::move(*query));
+  }
   if (asked.unknown_tags.find(protocol::hidden_replicas_tag) != nullptr)
     co_return respond_with_hidden_replicas(*r, std::move(answer));
   if (!asks_for_addition(asked) || !may_see_addition(*r)) co_return r->respond(answer);

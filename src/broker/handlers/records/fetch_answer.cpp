@@ -96,6 +96,7 @@ void fetch_operation::add_row(const fetch_session::entry& e, read_item& item) {
     note_offsets(*r_, item.target.topic_id,
                  {item.target.partition, item.target.fetch_offset, offset{item.records_end.value() - 1}});
   }
+  if (!is_replica()) r_->count_topic({.topic = item.target.topic_id, .out = item.records.size});
   // A search in the console is not consumer traffic.
   if (is_consumer() && !r_->is_delegated())
     r_->home().partitions.count_sent(item.target.topic_id, item.records.size,

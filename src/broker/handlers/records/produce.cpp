@@ -144,6 +144,7 @@ class produce_operation {
     if (part.records) {
       // The request owns its frame and may write into it; decoding showed it as const.
       item.records = {const_cast<std::byte*>(part.records->data), part.records->size};
+      if (part.records->size != 0) r_->count_topic({.topic = topic_id, .in = part.records->size});
     }
     add_item(std::move(item));
   }

@@ -2,6 +2,7 @@
 import {
   actionButton, api, badge, format, href, link, menu, notFound, onCluster, onTopic, pagedTable, pageHeader, tabs,
 } from '../lib/kit.js';
+import { clientTable } from './cluster/clients.js';
 import { electLeaders } from './cluster/replicas.js';
 import { groupTable } from './groups/list.js';
 import records from './records.js';
@@ -89,6 +90,7 @@ export default function topics(page) {
     '': () => partitions(topic, page),
     records: () => records(page),
     groups: () => groupTable(topic),
+    clients: () => clientTable(topic),
     settings: () => settings('topic', topic),
   };
   if (rest.length || !Object.hasOwn(views, tab)) return notFound();

@@ -83,8 +83,8 @@ function setQuota() {
 }
 
 /** @param {Quota} quota */
-function editQuota(quota) {
-  formDialog({ title: 'Edit quota', submit: 'Save', onSubmit: (values) => save(quota, values) },
+export function editQuota(quota, title = 'Edit quota') {
+  formDialog({ title, submit: 'Save', onSubmit: (values) => save(quota, values) },
     details(quota), limitField(quota.quota, quota.value));
 }
 

@@ -1,0 +1,207 @@
+#include "jackdaw/admin/usage.hpp"
+
+#include <algorithm>
+#include <tuple>
+
+#include "jackdaw/base/shell_words.hpp"
+#include "jackdaw/protocol/messages/broker_usage.hpp"
+#include "jackdaw/protocol/messages/describe_cluster.hpp"
+#include "jackdaw/protocol/messages/usage_query.hpp"
+#include "jackdaw/protocol/usage_tag.hpp"
+
+namespace jackdaw::admin {
+namespace {
+
+constexpr std::int64_t suggested_request_percentage = 5;
+
+client_usage to_client_usage(const protocol::broker_usage::client_entry& entry) {
+  client_usage out;
+  out.principal = entry.principal;
+  out.client_id = entry.client_id;
+  out.is_truncated = entry.is_truncated;
+  if (!entry.topic.empty()) out.topic = std::string(entry.topic);
+  out.address = entry.address;
+  if (entry.software_name != "unknown")
+    out.software = std::string(entry.software_name) + ' ' + std::string(entry.software_version);
+  out.peak_bytes_in_per_second = out.bytes_in_per_second = entry.bytes_in_per_second;
+  out.peak_bytes_out_per_second = out.bytes_out_per_second = entry.bytes_out_per_second;
+  out.requests_per_second = entry.requests_per_second;
+  out.throttle_ms_per_second = entry.throttle_ms_per_second;
+  out.has_written = entry.has_written;
+  out.has_read = entry.has_read;
+  out.last_seen_ms = entry.last_seen_ms;
+  return out;
+}
+
+cluster_usage to_cluster_usage(broker_id broker, const protocol::broker_usage& message) {
+  const auto known = [](std::int64_t ms) { return ms < 0 ? std::nullopt : std::optional(ms); };
+  cluster_usage out;
+  for (const auto& entry : message.clients)
+    (entry.topic.empty() ? out.clients : out.by_topic).push_back(to_client_usage(entry));
+  for (const auto& entry : message.topics)
+    out.last_use[std::string(entry.topic)] = {known(entry.last_write_ms), known(entry.last_read_ms)};
+  out.max_error_per_second = message.max_error_per_second;
+  out.are_clients_denied = message.are_clients_denied;
+  out.last_start_ms = message.started_ms;
+  if (message.is_complete) {
+    out.reported.insert(broker);
+  } else {
+    out.omitted.push_back({broker, "a shard is stalled"});
+  }
+  return out;
+}
+
+void add_client_usage(client_usage& sum, client_usage more) {
+  sum.is_truncated |= more.is_truncated;
+  sum.bytes_in_per_second += more.bytes_in_per_second;
+  sum.bytes_out_per_second += more.bytes_out_per_second;
+  sum.requests_per_second += more.requests_per_second;
+  sum.throttle_ms_per_second += more.throttle_ms_per_second;
+  sum.peak_bytes_in_per_second = std::max(sum.peak_bytes_in_per_second, more.peak_bytes_in_per_second);
+  sum.peak_bytes_out_per_second = std::max(sum.peak_bytes_out_per_second, more.peak_bytes_out_per_second);
+  sum.has_written |= more.has_written;
+  sum.has_read |= more.has_read;
+  if (more.last_seen_ms <= sum.last_seen_ms) return;
+  sum.last_seen_ms = more.last_seen_ms;
+  sum.address = std::move(more.address);
+  sum.software = std::move(more.software);
+}
+
+std::vector<client_usage> merge_clients(std::vector<client_usage> all) {
+  const auto key = [](const client_usage& c) { return std::tie(c.principal, c.client_id, c.topic); };
+  std::ranges::sort(all, {}, key);
+  std::vector<client_usage> merged;
+  for (auto& client : all) {
+    if (!merged.empty() && key(merged.back()) == key(client)) {
+      add_client_usage(merged.back(), std::move(client));
+    } else {
+      merged.push_back(std::move(client));
+    }
+  }
+  std::ranges::stable_sort(merged, std::greater{}, [](const auto& c) { return std::pair(c.load(), c.last_seen_ms); });
+  return merged;
+}
+
+void add_busiest_topics(cluster_usage& usage) {
+  std::map<std::pair<std::string_view, std::string_view>, client_usage*> totals;
+  for (auto& client : usage.clients) totals[{client.principal, client.client_id}] = &client;
+  for (const auto& entry : usage.by_topic) {
+    const auto found = totals.find({entry.principal, entry.client_id});
+    if (found == totals.end()) continue;
+    if (!found->second->topic) found->second->topic = entry.topic;
+    found->second->has_written |= entry.has_written;
+    found->second->has_read |= entry.has_read;
+  }
+}
+
+// A command line cannot show control characters.
+bool is_typable_name(std::string_view name) {
+  return !name.empty() && std::ranges::none_of(name, [](unsigned char c) { return c < 0x20 || c == 0x7f; });
+}
+
+}  // namespace
+
+double client_usage::load() const noexcept {
+  return bytes_in_per_second + bytes_out_per_second + requests_per_second * protocol::load_per_request;
+}
+
+cluster_usage merge_usage(std::vector<cluster_usage> brokers) {
+  cluster_usage sum;
+  for (auto& broker : brokers) {
+    std::ranges::move(broker.clients, std::back_inserter(sum.clients));
+    std::ranges::move(broker.by_topic, std::back_inserter(sum.by_topic));
+    std::ranges::move(broker.omitted, std::back_inserter(sum.omitted));
+    sum.max_error_per_second += broker.max_error_per_second;
+    sum.are_clients_denied |= broker.are_clients_denied;
+    sum.reported.merge(broker.reported);
+    sum.last_start_ms = std::max(sum.last_start_ms, broker.last_start_ms);
+    for (const auto& [topic, use] : broker.last_use) {
+      auto& latest = sum.last_use[topic];
+      latest = {std::max(latest.write_ms, use.write_ms), std::max(latest.read_ms, use.read_ms)};
+    }
+  }
+  sum.clients = merge_clients(std::move(sum.clients));
+  sum.by_topic = merge_clients(std::move(sum.by_topic));
+  add_busiest_topics(sum);
+  return sum;
+}
+
+cluster_usage read_usage(net::client& client, const usage_scope& scope) {
+  protocol::usage_query query;
+  query.include_clients = scope.clients;
+  query.include_last_use = scope.last_use;
+  for (const auto& topic : scope.topics) query.topics.emplace_back(topic);
+  std::vector<std::byte> encoded(query.encoded_size(0));
+  protocol::writer out{std::span(encoded)};
+  query.encode(out, 0);
+  protocol::describe_cluster_request request;
+  request.unknown_tags.add({protocol::usage_tag, encoded});
+  const auto make = [&request](broker_id, std::int16_t) { return request; };
+
+  std::vector<broker_id> brokers;
+  for (const auto& broker : client.metadata().brokers()) brokers.push_back(broker.id);
+  cluster_usage missing;
+  std::vector<cluster_usage> reports;
+  for (const auto& [broker, response] :
+       fan_out<protocol::describe_cluster_response>(client, brokers, make, missing.omitted)) {
+    const auto* tag = response.body.unknown_tags.find(protocol::usage_tag);
+    if (tag == nullptr) {
+      missing.omitted.push_back({broker, "usage reports require Jackdaw 0.6.0 or later"});
+    } else if (const auto message = protocol::decode_message<protocol::broker_usage>(tag->value, 0)) {
+      reports.push_back(to_cluster_usage(broker, *message));
+    } else {
+      missing.omitted.push_back({broker, "malformed usage report"});
+    }
+  }
+  reports.push_back(std::move(missing));
+  return merge_usage(std::move(reports));
+}
+
+cluster_usage read_clients(net::client& client, std::vector<std::string> topics) {
+  auto usage = read_usage(client, {.clients = true, .topics = std::move(topics)});
+  if (usage.are_clients_denied) throw refused("list clients", protocol::error_code::cluster_authorization_failed);
+  if (usage.last_start_ms == 0 && !usage.omitted.empty())
+    throw failure(failure_kind::failed, "cannot list clients: " + usage.omitted.front().reason);
+  return usage;
+}
+
+std::optional<std::int64_t> observed_since_ms(const cluster_usage& usage, const net::topic_metadata& topic) {
+  if (!usage.omitted.empty() || usage.reported.empty()) return std::nullopt;
+  // Metadata does not list an offline broker, so it was not queried.
+  for (const auto& partition : topic.partitions) {
+    if (!std::ranges::all_of(partition.replicas, [&usage](broker_id id) { return usage.reported.contains(id); }))
+      return std::nullopt;
+  }
+  return usage.last_start_ms;
+}
+
+std::optional<quota_suggestion> suggest_quota(const client_usage& client) {
+  quota_suggestion out;
+  out.user = client.principal.substr(client.principal.find(':') + 1);
+  if (is_typable_name(client.client_id)) out.client_id = client.client_id;
+  // Without authentication, a quota for the user alone would throttle every client.
+  if (client.is_truncated || !is_typable_name(out.user) || (!out.client_id && out.user == "ANONYMOUS"))
+    return std::nullopt;
+  if (!client.has_written && !client.has_read) {
+    out.quota = "request_percentage";
+    out.value = suggested_request_percentage;
+    return out;
+  }
+  const bool is_producer =
+      client.has_written && (!client.has_read || client.bytes_in_per_second >= client.bytes_out_per_second);
+  const double rate = is_producer ? client.peak_bytes_in_per_second : client.peak_bytes_out_per_second;
+  out.quota = is_producer ? "producer_byte_rate" : "consumer_byte_rate";
+  out.value = std::max<std::int64_t>(static_cast<std::int64_t>(rate / 2 / 1024), 1) * 1024;
+  return out;
+}
+
+std::string quota_command(const quota_suggestion& suggestion) {
+  // With '=', a name that starts with '-' is not taken for an option.
+  std::string command = "jackdaw quota set --user=" + word_for_shell(suggestion.user);
+  if (suggestion.client_id) command += " --client-id=" + word_for_shell(*suggestion.client_id);
+  const bool is_bytes = suggestion.quota.ends_with("byte_rate");
+  return command + ' ' + suggestion.quota + '=' +
+         (is_bytes ? std::to_string(suggestion.value / 1024) + 'K' : std::to_string(suggestion.value));
+}
+
+}  // namespace jackdaw::admin
