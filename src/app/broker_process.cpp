@@ -12,6 +12,7 @@
 #include "configured_users.hpp"
 #include "console_host.hpp"
 #include "heap_trimmer.hpp"
+#include "host_survey.hpp"
 #include "http_admission.hpp"
 #include "http_listeners.hpp"
 #include "http_service.hpp"
@@ -177,6 +178,7 @@ broker::node_options broker_process::parts::options_of(broker_config config, con
   o.login_policies = std::move(policies);
   o.login_secret = random_secret() + random_secret();  // see security::derive_session_key
   o.open_files_max = open_files_max() - descriptors_for_connections();
+  o.machine = survey_host(config);
   o.task_memory_bytes = task_memory_bytes(memory_limit_bytes());
   o.loggers = std::move(loggers);
   o.remote_store = std::move(remote_store);

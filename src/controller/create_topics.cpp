@@ -5,7 +5,9 @@
 #include "assignments.hpp"
 #include "config_notes.hpp"
 #include "jackdaw/base/assert.hpp"
+#include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/base/config_topic.hpp"
+#include "jackdaw/base/min_replication_factor.hpp"
 #include "jackdaw/controller/replication_defaults.hpp"
 #include "jackdaw/controller/topics.hpp"
 #include "partition_steps.hpp"
@@ -30,6 +32,17 @@ std::string without_specials(std::string_view name) {
   std::string out(name);
   std::replace(out.begin(), out.end(), '.', '_');
   return out;
+}
+
+// Internal topics are exempt: they are created on first use, with their own settings, and groups depend on them.
+verdict check_min_replication_factor(const creatable& t, std::size_t factor, const config_layers& layers) {
+  const auto minimum = setting<std::int32_t>(config_scope::broker, min_replication_factor_key, layers);
+  if (is_system_topic(t.name) || factor >= static_cast<std::size_t>(minimum)) return {};
+  const bool is_default = t.assignments.empty() && t.replication_factor == -1;
+  return refuse(error_code::policy_violation,
+                (is_default ? "The default replication factor " : "Replication factor ") + std::to_string(factor) +
+                    " is below " + std::string(min_replication_factor_key) + '=' + std::to_string(minimum) +
+                    ". Create the topic with at least " + std::to_string(minimum) + " replicas.");
 }
 
 class topic_creator {
@@ -97,8 +110,9 @@ class topic_creator {
     if (auto v = check_configs(t, row); !v.ok()) return v;
     std::vector<metadata::partition_state> partitions;
     if (auto v = t.assignments.empty() ? place(t, partitions) : take_assignments(t, partitions); !v.ok()) return v;
-    if (auto v = take_from(quota_, static_cast<std::int64_t>(partitions.size())); !v.ok()) return v;
     JD_ASSERT(!partitions.empty(), row.name);
+    if (auto v = check_min_replication_factor(t, partitions.front().replicas.size(), layers_); !v.ok()) return v;
+    if (auto v = take_from(quota_, static_cast<std::int64_t>(partitions.size())); !v.ok()) return v;
 
     row.id = fresh_id();
     row.partition_count = static_cast<std::int32_t>(partitions.size());

@@ -56,6 +56,7 @@ struct node_options {
   std::shared_ptr<tier::object_store> remote_store = {};              // the same
   std::shared_ptr<schema_mirror> link_schemas = {};                   // the same
   std::size_t task_memory_bytes = task_memory_bytes_default;          // the same
+  host_facts machine = {};                                            // the same
   // As in shard_options; on shard 0's thread.
   unique_function<void(const dynamic_config&)> settings_changed = {};
   unique_function<void(const connection_rates&)> connection_rates_changed = {};

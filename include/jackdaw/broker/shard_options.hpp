@@ -14,6 +14,7 @@
 #include "jackdaw/base/ids.hpp"
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/base/unique_function.hpp"
+#include "jackdaw/broker/host_facts.hpp"
 #include "jackdaw/broker/logger_control.hpp"
 #include "jackdaw/security/login_policy.hpp"
 #include "jackdaw/security/rate.hpp"
@@ -79,7 +80,8 @@ struct server_info {
   std::shared_ptr<tier::object_store> remote_store;
   std::shared_ptr<schema_mirror> link_schemas;      // null if links cannot copy schemas
   std::shared_ptr<const import_mode> kafka_import;  // null except in import mode
-  std::shared_ptr<audit::sink> audit;               // null if the audit log is disabled
+  host_facts machine = {};
+  std::shared_ptr<audit::sink> audit;  // null if the audit log is disabled
   // The memory of each cache or background job that has no setting for it. Lower in a small container.
   std::size_t task_memory_bytes = task_memory_bytes_default;
   journal_host journals{};

@@ -155,6 +155,9 @@ constexpr key_row broker_own_table[] = {
      read_only, low, honoured, "",
      "Maximum number of committed offsets that a node exports as per-partition series. The rest appear only in "
      "per-topic totals. 0 exports only totals."},
+    {"jackdaw.min.replication.factor", int32, "1", at_least(1), cluster_wide, medium, honoured, "",
+     "Minimum replication factor of new topics, except internal, mirror and restored topics. Set it dynamically for "
+     "all brokers, so that dedicated controllers also apply it."},
     {"jackdaw.oauth.groups.claim", string, null, any, read_only, medium, honoured,
      "the prefix `listener.name.NAME.` sets it for one listener",
      "Token claim that lists the groups for `Group:` ACLs: a name such as `groups`, or a path such as "

@@ -32,6 +32,7 @@ result<std::unique_ptr<node>> node::open(node_options options, log::disk& d, nod
   info->feed = std::make_shared<metadata_feed>(options.shard_count);
   info->monitor = std::make_shared<shard_monitor>(options.shard_count);
   info->open_files_max = options.open_files_max;
+  info->machine = std::move(options.machine);
   info->task_memory_bytes = options.task_memory_bytes;
   info->loggers = std::move(options.loggers);
   info->advertised_listeners = std::move(options.advertised_listeners);

@@ -80,6 +80,8 @@ std::string settings_of_node(const secured_cluster& cluster, std::size_t index) 
       "jackdaw.initial.scram.credential={}\n"
       "\n# Grant permissions with `jackdaw acl add`.\n"
       "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer\nsuper.users=User:{}{}\n"
+      "\n# Records authentications, denials, admin requests and data access, in at most 1 GiB.\n"
+      "jackdaw.audit.enable=true\n"
       "\n# Health checks (unauthenticated), metrics (require Describe on the cluster) and the schema registry.\n"
       "jackdaw.http.listeners=https://:{}\njackdaw.schema.registry.listeners=https://:{}\n",
       name, index + 1, cluster.id, cluster.directory, name, listeners(cluster, index),

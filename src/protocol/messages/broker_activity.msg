@@ -73,3 +73,7 @@ fields
     broker: int32 as broker_id
     partitions: int32
     longest_wait_ms: int64
+  file_descriptor_limit: int64 tag 30
+  file_systems: [file_system] tag 31
+    directory: string
+    type: string

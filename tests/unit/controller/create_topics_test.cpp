@@ -94,6 +94,18 @@ TEST(create_topics, minus_one_is_the_brokers_default) {
   for (const auto& p : records_of<metadata::partition_created>(d.records)) EXPECT_EQ(p.state.replicas.size(), 2u);
 }
 
+TEST(create_topics, enforces_the_minimum_replication_factor) {
+  cluster c;
+  c.brokers(2).config(metadata::config_resource::broker, "", "jackdaw.min.replication.factor", "2");
+  const auto code = [&c](const wanted& topic) { return decide(c, {topic}).reply.at(0).outcome.code; };
+  EXPECT_EQ(code({"t", 1, 1}), protocol::error_code::policy_violation);
+  EXPECT_EQ(code({"t", -1, -1, {{0, {broker_id{1}}}}}), protocol::error_code::policy_violation);
+  EXPECT_EQ(code({"t", 1, 2}), protocol::error_code::none);
+  EXPECT_EQ(code({"__consumer_offsets", 1, 1}), protocol::error_code::none);
+  c.config(metadata::config_resource::broker, "", "jackdaw.min.replication.factor", "3");
+  EXPECT_EQ(code({"t", 1, -1}), protocol::error_code::policy_violation);
+}
+
 struct refusal {
   wanted topic;
   std::string outcome;

@@ -144,6 +144,7 @@ task<> handle_describe_cluster(request_ptr r) {
   if (!asks_for_addition(asked) || !may_see_addition(*r)) co_return r->respond(answer);
   const auto report = co_await gather_activity(r->home());
   auto activity = to_message(report);
+  add_host_facts(r->home().server().machine, activity);
   co_await add_sick_brokers(r->home(), &activity);
   add_activity(*r, answer, activity);
   r->respond(answer);

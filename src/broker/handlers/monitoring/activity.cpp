@@ -94,6 +94,11 @@ task<activity_report> gather_activity(shard_state& shard) {
   co_return sum;
 }
 
+void add_host_facts(const host_facts& machine, protocol::broker_activity& out) {
+  out.file_descriptor_limit = machine.file_descriptor_limit;
+  for (const auto& [directory, type] : machine.file_systems) out.file_systems.push_back({directory, type, {}});
+}
+
 protocol::broker_activity to_message(const activity_report& report) {
   protocol::broker_activity m;
   const auto number = [](std::uint64_t n) { return static_cast<std::int64_t>(n); };

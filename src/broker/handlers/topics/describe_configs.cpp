@@ -87,7 +87,9 @@ class configs_answer {
     const auto layers = layers_for_broker(*image_, config);
     add_keys(resource, row, config_scope::broker, layers, false);
     add_listener_keys(resource, row);
-    add_groups_claims(resource, row);
+    // The CLI and the console read these to find where group ACLs are enabled, and where mutual TLS is required.
+    add_static_listener_keys(resource, row, "jackdaw.oauth.groups.claim");
+    add_static_listener_keys(resource, row, "ssl.client.auth");
     add_unknown_keys(resource, row, layers);
   }
 
@@ -123,13 +125,13 @@ class configs_answer {
     }
   }
 
-  // The CLI and the console read these to find the brokers on which group ACLs are enabled.
-  void add_groups_claims(const resource_asked& resource, result_row& row) {
-    constexpr std::string_view claim = "jackdaw.oauth.groups.claim";
+  // The per-listener forms of `key` in this broker's file, unless a dynamic config overrides them.
+  void add_static_listener_keys(const resource_asked& resource, result_row& row, std::string_view key) {
+    const auto& dynamic = image_->configs(config_resource::broker, resource.resource_name);
     for (const auto& [name, text] : r_.home().config().settings) {
-      if (name == claim || !name.ends_with(claim) || !wants(resource, name)) continue;
+      if (name == key || !name.ends_with(key) || dynamic.contains(name) || !wants(resource, name)) continue;
       described_value value{text, config_source::static_broker, {{name, text, config_source::static_broker}}};
-      add_value(row, config_scope::broker, {r_.keep(name), find_key(config_scope::broker, claim), true}, value);
+      add_value(row, config_scope::broker, {r_.keep(name), find_key(config_scope::broker, key), true}, value);
     }
   }
 

@@ -1,0 +1,81 @@
+#include "reported_listeners.hpp"
+
+#include <algorithm>
+
+#include "check_evidence.hpp"
+
+namespace jackdaw::admin {
+namespace {
+
+std::string_view trim_config_item(std::string_view text) {
+  const auto first = text.find_first_not_of(" \t");
+  if (first == std::string_view::npos) return {};
+  return text.substr(first, text.find_last_not_of(" \t") - first + 1);
+}
+
+std::string normalized_listener_name(std::string_view text) {
+  std::string name(trim_config_item(text));
+  for (char& c : name) {
+    if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
+  }
+  return name;
+}
+
+}  // namespace
+
+std::vector<std::string_view> config_items(std::string_view list) {
+  std::vector<std::string_view> items;
+  while (!list.empty()) {
+    const auto end = std::min(list.find(','), list.size());
+    if (const auto item = trim_config_item(list.substr(0, end)); !item.empty()) items.push_back(item);
+    list.remove_prefix(std::min(end + 1, list.size()));
+  }
+  return items;
+}
+
+std::vector<reported_listener> parse_reported_listeners(std::string_view list) {
+  std::vector<reported_listener> listeners;
+  for (const auto item : config_items(list)) {
+    const auto separator = item.find("://");
+    if (separator == std::string_view::npos) continue;
+    auto host = item.substr(separator + 3);
+    host = host.substr(0, host.rfind(':'));
+    if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
+    listeners.push_back({normalized_listener_name(item.substr(0, separator)), std::string(host)});
+  }
+  return listeners;
+}
+
+std::vector<reported_listener> advertised_listeners_in(const config_values& configs) {
+  auto listeners = parse_reported_listeners(config_text_of(configs, "advertised.listeners"));
+  if (listeners.empty()) listeners = parse_reported_listeners(config_text_of(configs, "listeners"));
+  for (const auto item : config_items(config_text_of(configs, "controller.listener.names"))) {
+    const auto name = normalized_listener_name(item);
+    std::erase_if(listeners, [&name](const reported_listener& listener) { return listener.name == name; });
+  }
+  return listeners;
+}
+
+std::string inter_broker_listener_in(const config_values& configs) {
+  auto name = normalized_listener_name(config_text_of(configs, "inter.broker.listener.name"));
+  if (name.empty()) name = normalized_listener_name(config_text_of(configs, "security.inter.broker.protocol"));
+  const auto listeners = advertised_listeners_in(configs);
+  const bool exists = std::ranges::count(listeners, name, &reported_listener::name) != 0;
+  return exists || listeners.empty() ? name : listeners.front().name;
+}
+
+std::string security_protocol_in(const config_values& configs, const std::string& listener) {
+  for (const auto pair : config_items(config_text_of(configs, "listener.security.protocol.map"))) {
+    const auto colon = pair.find(':');
+    if (colon != std::string_view::npos && normalized_listener_name(pair.substr(0, colon)) == listener)
+      return normalized_listener_name(pair.substr(colon + 1));
+  }
+  return "PLAINTEXT";  // only a controller listener can be unmapped, and this is its default
+}
+
+bool is_loopback_listener_host(std::string_view host) {
+  const bool is_ipv4 = host.find_first_not_of("0123456789.") == std::string_view::npos;
+  return normalized_listener_name(host) == "LOCALHOST" || host == "::1" || (is_ipv4 && host.starts_with("127."));
+}
+
+}  // namespace jackdaw::admin
