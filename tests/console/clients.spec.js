@@ -6,7 +6,7 @@ test('finds and throttles a flooding client among 50', async ({ page, ui, cluste
   test.skip(cluster.secured);
   await cluster.cli('topic create flooded -p 1 -r 1');
   const [{ partitions: [{ leader }] }] = JSON.parse(await cluster.cli('-o json topic describe flooded'));
-  const port = cluster.servers.split(',')[leader - 1].split(':')[1];
+  const port = cluster.bootstrap.split(',')[leader - 1].split(':')[1];
   const load = spawn('python3', [`${root}tests/system/support/flood.py`, port, 'flooded']);
   try {
     await expect.poll(async () => (await cluster.api('GET', 'clients?topic=flooded')).total).toBe(50);
