@@ -68,7 +68,7 @@ jackdaw_module(net          LINKS Threads::Threads spdlog::spdlog OpenSSL::SSL B
 jackdaw_library(net_client net/client net LINKS jackdaw_net ASIO)  # apart, so that jackdawd is built without it
 jackdaw_module(http         LINKS Threads::Threads spdlog::spdlog OpenSSL::SSL PkgConfig::ZLIB ASIO)
 jackdaw_module(object_store LINKS OpenSSL::Crypto Boost::json ${PUGIXML_LIBRARY})
-jackdaw_module(admin        LINKS Boost::json dtl)
+jackdaw_module(admin        LINKS Boost::json dtl ${YAML_LIBRARY})
 jackdaw_module(console      LINKS Boost::json)
 include(cmake/console.cmake)
 jackdaw_module(app          LINKS spdlog::spdlog)

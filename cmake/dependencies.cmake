@@ -36,6 +36,7 @@ pkg_check_modules(RE2 REQUIRED IMPORTED_TARGET re2)
 jackdaw_prefer_archive(RE2 re2)
 find_library(ICU_LIBRARY NAMES libicuuc.a icuuc REQUIRED)  # without its data library: see case_mapping.cpp
 find_library(PUGIXML_LIBRARY NAMES libpugixml.a pugixml REQUIRED)
+find_library(YAML_LIBRARY NAMES libyaml.a yaml REQUIRED)
 find_library(SNAPPY_LIBRARY NAMES libsnappy.a snappy REQUIRED)
 
 add_library(dtl INTERFACE)

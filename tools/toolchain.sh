@@ -6,7 +6,7 @@
 build_packages=(build-essential clang-22 ninja-build ccache mold pkg-config python3-venv libboost1.81-dev
   libboost-json1.81-dev libboost-url1.81-dev libspdlog-dev libfmt-dev libzstd-dev liblz4-dev libsnappy-dev zlib1g-dev
   libprotobuf-dev libprotoc-dev protobuf-compiler libre2-dev libssl-dev libicu-dev libisal-dev libcli11-dev
-  libpugixml-dev libkrb5-dev)
+  libpugixml-dev libkrb5-dev libyaml-dev)
 
 # Debian's versions of these are too old. They are installed into build/tools unless the machine has them.
 cmake_version=4.4 python_version=3.15 node_version=26 java_version=25
@@ -18,7 +18,7 @@ conda_platform=linux-${HOSTTYPE/x86_64/64}
 conda_toolchain="clangxx=22 sysroot_$conda_platform=2.34 libstdcxx-devel_$conda_platform=12
   libgcc-devel_$conda_platform=12 cmake=$cmake_version ninja ccache mold pkg-config python=$python_version
   libboost-devel=1.86 spdlog=1.11 fmt=9.1 zstd lz4-c snappy zlib libprotobuf=3.21 re2=2022.06.01 openssl=3
-  icu libiconv isa-l cli11=2.3 pugixml krb5"
+  icu libiconv isa-l cli11=2.3 pugixml krb5 yaml"
 declare -A conda_equivalent=([libgtest-dev]=gtest=1.17 [libgmock-dev]=gmock=1.17 [librapidcheck-dev]=rapidcheck
   [libbenchmark-dev]=benchmark [librdkafka-dev]=librdkafka [librdkafka1]=librdkafka [kcat]=kafkacat [git]=git
   [openssl]=openssl)

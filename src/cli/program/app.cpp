@@ -17,6 +17,7 @@
 #include "kit/client_properties.hpp"
 #include "kit/missing_rights.hpp"
 #include "kit/verbs.hpp"
+#include "manifest/manifest_commands.hpp"
 
 namespace jackdaw::cli {
 
@@ -134,6 +135,7 @@ void add_nouns(const command& program, context& ctx) {
   add_user_noun(program, ctx);
   add_token(program, ctx);
   add_acl(program, ctx);
+  add_manifest_commands(program, ctx);
   add_security(program, ctx);
   add_audit(program, ctx);
   add_cluster(program, ctx);

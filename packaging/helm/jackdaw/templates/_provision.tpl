@@ -1,7 +1,3 @@
-{{- define "jackdaw.shellQuote" -}}
-'{{ replace "'" "'\\''" . }}'
-{{- end }}
-
 {{/* The commands that run after every install, upgrade and rollback. Each is idempotent. */}}
 {{- define "jackdaw.provision" -}}
 {{- $count := int .Values.brokers.count -}}
@@ -16,11 +12,6 @@ for id in {{ until $count | join " " }}; do
   jackdaw config unset broker "$id" helm.scale.in
 done
 jackdaw cluster decommission --from-id {{ $count }} --throttle {{ include "jackdaw.text" .Values.jobs.drainThrottle }}
-# The cluster stores this setting, and the stored value overrides the static configuration.
-jackdaw config set broker default min.insync.replicas={{ get (include "jackdaw.config" . | fromYaml) "min.insync.replicas" | int }}
-{{- with get (include "jackdaw.config" . | fromYaml) "jackdaw.self.healing.enable" }}
-jackdaw config set broker default jackdaw.self.healing.enable={{ lower . }}
-{{- end }}
 {{- $config := include "jackdaw.config" . | fromYaml }}
 {{- if and (get $config "jackdaw.remote.storage.url") (not (hasKey $config "jackdaw.remote.storage.undo.ms")) }}
 # Only a new cluster gets this default. The chart itself cannot tell, because it must also render for `helm template`.
@@ -29,35 +20,46 @@ topics=$(jackdaw topic list -o json)
 [[ $configs == *jackdaw.remote.storage.undo.ms* || $topics != '[]' ]] ||
   jackdaw config set broker default jackdaw.remote.storage.undo.ms=86400000
 {{- end }}
-{{- with get $config "jackdaw.remote.storage.undo.ms" }}
-jackdaw config set broker default jackdaw.remote.storage.undo.ms={{ . }}
+jackdaw apply /etc/jackdaw/config/{{ include "jackdaw.manifestFile" . }} --execute --yes --update-passwords --keep-layout
 {{- end }}
+
+{{/* The topics, users and ACLs of the values, for `jackdaw apply`. */}}
+{{- define "jackdaw.manifest" -}}
+{{- $config := include "jackdaw.config" . | fromYaml }}
+{{- /* The cluster stores these settings, and a stored value overrides the static configuration. */}}
+{{- $stored := dict }}
+{{- range $key := list "min.insync.replicas" "jackdaw.self.healing.enable" "jackdaw.remote.storage.undo.ms" }}
+{{- with get $config $key }}{{ $_ := set $stored $key . }}{{ end }}
+{{- end }}
+{{- $topics := list }}
 {{- range .Values.topics }}
-{{- $settings := list }}
-{{- range $key, $value := include "jackdaw.flatten" (list "" .config) | fromYaml }}
-{{- $settings = append $settings (include "jackdaw.shellQuote" (print $key "=" $value)) }}
+{{- $topic := dict "name" .name "allowReserved" true "configs" (include "jackdaw.flatten" (list "" .config) | fromYaml) }}
+{{- with .partitions }}{{ $_ := set $topic "partitions" (int .) }}{{ end }}
+{{- with .replicationFactor }}{{ $_ := set $topic "replicationFactor" (int .) }}{{ end }}
+{{- $topics = append $topics $topic }}
 {{- end }}
-jackdaw topic create {{ .name }} --if-not-exists
-  {{- with .partitions }} --partitions {{ int . }}{{ end }}
-  {{- with .replicationFactor }} --replicas {{ int . }}{{ end }}
-  {{- range $settings }} --config {{ . }}{{ end }}
-{{- if $settings }}
-jackdaw topic alter {{ .name }}{{ range $settings }} --set {{ . }}{{ end }}
-{{- end }}
-{{- end }}
+{{- $users := list }}
+{{- $acls := list }}
 {{- range $user := .Values.users }}
-jackdaw user add {{ .name }} --password-file /etc/jackdaw/auth/{{ .name }}
+{{- $users = append $users (dict "name" .name "passwordFile" (print "/etc/jackdaw/auth/" .name)) }}
 {{- range .acls }}
-jackdaw acl add {{ $user.name }} {{ join " " .operations }}
-  {{- range $field, $value := omit . "operations" }}
-    {{- if $value }} --{{ kebabcase $field }}{{ end }}
-    {{- if kindIs "string" $value }}={{ include "jackdaw.shellQuote" $value }}{{ end }}
-  {{- end }}
+{{- $acl := dict "principal" $user.name }}
+{{- range $field, $value := . }}{{ if $value }}{{ $_ := set $acl $field $value }}{{ end }}{{ end }}
+{{- $acls = append $acls $acl }}
 {{- end }}
 {{- if and $.Values.auth.authorization (eq .name $.Values.metrics.serviceMonitor.user) }}
-jackdaw acl add {{ .name }} describe --cluster
+{{- $acls = append $acls (dict "principal" .name "operations" (list "describe") "cluster" true) }}
 {{- end }}
 {{- end }}
+{{- $manifest := dict "cluster" (dict "configs" $stored) }}
+{{- range $section, $entries := dict "topics" $topics "users" $users "acls" (uniq $acls) }}
+{{- if $entries }}{{ $_ := set $manifest $section $entries }}{{ end }}
+{{- end }}
+{{- toYaml $manifest }}
+{{- end }}
+
+{{- define "jackdaw.manifestFile" -}}
+manifest-{{ include "jackdaw.manifest" . | sha256sum | trunc 8 }}.yaml
 {{- end }}
 
 {{/* The checksum prevents a kubelet with a stale ConfigMap from running the previous release's commands. */}}

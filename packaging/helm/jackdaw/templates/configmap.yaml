@@ -8,6 +8,8 @@ data:
   fixed-values: {{ include "jackdaw.fixedValues" . | quote }}
   {{ include "jackdaw.provisionFile" . }}: |
     {{- include "jackdaw.provision" . | nindent 4 }}
+  {{ include "jackdaw.manifestFile" . }}: |
+    {{- include "jackdaw.manifest" . | nindent 4 }}
   client.properties: |
     {{- include "jackdaw.clientProperties" . | nindent 4 }}
   {{- range $pool := include "jackdaw.pools" . | fromYamlArray }}

@@ -1,0 +1,202 @@
+// Compares users, ACLs and quotas, and keeps the caller from locking itself out.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "jackdaw/base/text.hpp"
+#include "manifest_planner.hpp"
+
+namespace jackdaw::admin {
+namespace {
+
+using scram_mechanism_set = std::set<metadata::scram_mechanism>;
+
+// Why the user's credentials must not be replaced or deleted; empty if they can be.
+std::string_view credential_protection(const manifest_comparison& c, const std::string& user, bool is_deletion) {
+  if (c.options.caller == "User:" + user) return "it is the caller";
+  if (c.options.is_token_caller && !c.options.caller) return "it may own the caller's delegation token";
+  if (is_deletion && c.cluster.access && c.cluster.access->policy.is_super("User:" + user)) return "it is a super user";
+  return {};
+}
+
+bool may_revoke_credentials(manifest_comparison& c, const std::string& user, bool is_deletion) {
+  const auto why = credential_protection(c, user, is_deletion);
+  if (!why.empty())
+    c.plan.notes.push_back(
+        fmt::format("User {} keeps its credentials, because {}. Use jackdaw user to change them.", user, why));
+  return why.empty();
+}
+
+void compare_user(manifest_comparison& c, const std::string& name, const scram_mechanism_set& wanted,
+                  const scram_mechanism_set& current) {
+  diff_entry entry{current.empty() ? diff_action::add : diff_action::change, "user " + name};
+  const bool has_password = c.desired.passwords.contains(name);
+  const bool sets_password = !std::ranges::includes(current, wanted) || (c.options.update_passwords && has_password);
+  const bool has_surplus = !std::ranges::includes(wanted, current) && c.prunes();
+  if ((!sets_password && !has_surplus) || (!current.empty() && !may_revoke_credentials(c, name, has_surplus))) return;
+  if (sets_password) {
+    if (!has_password) return c.reject(entry.label, "a new credential requires passwordEnv or passwordFile");
+    c.plan.passwords[name] = wanted;
+    for (const auto mechanism : wanted)
+      entry.details.push_back(fmt::format("{}: set the password", scram_mechanism_text(mechanism)));
+  }
+  for (const auto mechanism : current) {
+    if (!has_surplus || wanted.contains(mechanism)) continue;
+    c.plan.deleted_credentials.emplace_back(name, mechanism);
+    entry.details.push_back(fmt::format("{}: delete the credential", scram_mechanism_text(mechanism)));
+    entry.risks.emplace_back("Clients that use this mechanism can no longer authenticate.");
+  }
+  c.add(std::move(entry));
+}
+
+std::string manifest_acl_label(const metadata::acl& entry) {
+  return fmt::format("acl {} {} {} on {}{} {}{}", to_lower(security::word_of(entry.permission)), entry.principal,
+                     security::word_of(entry.operation), to_lower(security::word_of(entry.type)),
+                     entry.pattern == metadata::pattern_type::prefixed ? " prefix" : "", entry.name,
+                     entry.host == metadata::any_name ? "" : " from " + entry.host);
+}
+
+// An ACL belongs to the owner of its resource. The cluster and wildcards have no owner, so the principal decides.
+bool claims_acl(const manifest& desired, const metadata::acl& entry) {
+  const bool is_shared = entry.type == metadata::resource_type::cluster || entry.name == metadata::any_name;
+  return desired.claims(is_shared ? std::string_view(entry.principal).substr(entry.principal.find(':') + 1)
+                                  : std::string_view(entry.name));
+}
+
+std::vector<metadata::acl> only_cluster_acls(std::vector<metadata::acl> acls) {
+  std::erase_if(acls, [](const auto& entry) { return entry.type != metadata::resource_type::cluster; });
+  return acls;
+}
+
+// The caller must be able to run apply again. It cannot know its address as brokers see it, and not always its
+// principal, so every candidate is tested.
+void check_lockout(manifest_comparison& c, const access_rules& rules) {
+  const auto added = only_cluster_acls(c.plan.new_acls);
+  const auto deleted = only_cluster_acls(c.plan.deleted_acls);
+  if (added.empty() && deleted.empty()) return;
+  auto acls = only_cluster_acls(rules.acls);
+  const auto before = security::image_with(acls);
+  acls.insert(acls.end(), added.begin(), added.end());
+  std::set<std::string> principals{c.options.caller.value_or("User:*")};
+  std::set<std::string> hosts{""};
+  for (const auto& entry : acls) {
+    if (!c.options.caller) principals.insert(entry.principal);
+    if (entry.host != metadata::any_name) hosts.insert(entry.host.substr(0, entry.host.find('/')));
+  }
+  std::erase_if(acls, [&deleted](const auto& entry) { return std::ranges::binary_search(deleted, entry); });
+  const auto after = security::image_with(acls);
+  const security::resource cluster{metadata::resource_type::cluster, metadata::cluster_resource};
+  using enum metadata::acl_operation;
+  for (const auto& principal : principals) {
+    for (const auto& host : hosts) {
+      const auto allows = [&](const metadata::image& image, metadata::acl_operation operation) {
+        return security::decide(image, rules.policy, {principal, host, {}}, operation, cluster).is_allowed;
+      };
+      for (const auto operation : {alter, describe, describe_configs}) {
+        if (!allows(*before, alter) || !allows(*before, operation) || allows(*after, operation)) continue;
+        return c.reject(
+            "acls",
+            fmt::format("{} would lose {} on the cluster, which {}", principal, security::word_of(operation),
+                        c.options.caller ? "locks out the caller; keep that permission, or run as another administrator"
+                                         : "may lock out the caller; specify the caller with --principal"));
+      }
+    }
+  }
+}
+
+// Reports other permissions that the caller loses, and resources that allow.everyone.if.no.acl.found opens or closes.
+void add_acl_risks(manifest_comparison& c, access_rules rules) {
+  if (!rules.policy.is_open_without_acls && (!c.options.caller || rules.policy.is_super(*c.options.caller))) return;
+  const auto principal = c.options.caller.value_or("");
+  const security::asker caller{principal, "", {}};
+  auto& risks = c.plan.diff.back().risks;
+  if (!c.plan.new_acls.empty()) {
+    for (auto& risk : acl_change_warnings(rules, caller, c.plan.new_acls, false)) risks.push_back(std::move(risk));
+  }
+  if (c.plan.deleted_acls.empty()) return;
+  rules.acls.insert(rules.acls.end(), c.plan.new_acls.begin(), c.plan.new_acls.end());
+  for (auto& risk : acl_change_warnings(rules, caller, c.plan.deleted_acls, true)) risks.push_back(std::move(risk));
+}
+
+// A quota belongs to the owner of its user, or else of its client ID or address. Only "" claims a default.
+bool claims_quota(const manifest& desired, const quota_target& target) {
+  for (const auto* type : {"user", "client-id", "ip"}) {
+    if (const auto part = target.find(type); part != target.end() && part->second) return desired.claims(*part->second);
+  }
+  return desired.claims("");
+}
+
+void compare_quota(manifest_comparison& c, diff_action action, const quota_target& target, const quota_limits& wanted,
+                   const quota_limits& current) {
+  diff_entry entry{action, quota_label(target)};
+  for (const auto& [key, value] : wanted) {
+    const auto before = current.find(key);
+    if (before != current.end() && before->second == value) continue;
+    c.plan.quotas[target][key] = value;
+    entry.details.push_back(before == current.end() ? fmt::format("{}: {}", key, value)
+                                                    : fmt::format("{}: {} -> {}", key, before->second, value));
+  }
+  for (const auto& [key, value] : current) {
+    if (wanted.contains(key) || !c.prunes()) continue;
+    c.plan.quotas[target][key] = std::nullopt;
+    entry.details.push_back(fmt::format("{}: {} -> (none)", key, value));
+  }
+  if (!entry.details.empty()) c.add(std::move(entry));
+}
+
+}  // namespace
+
+void compare_users(manifest_comparison& c) {
+  const auto& existing = c.cluster.resources.users;
+  for (const auto& [name, wanted] : c.desired.resources.users) {
+    const auto current = existing.find(name);
+    compare_user(c, name, wanted, current == existing.end() ? scram_mechanism_set() : current->second);
+  }
+  for (const auto& [name, mechanisms] : existing) {
+    if (c.desired.resources.users.contains(name) || !c.desired.claims(name)) continue;
+    if (!may_revoke_credentials(c, name, true) || !c.prunes()) continue;
+    c.plan.deleted_users.push_back(name);
+    c.add({diff_action::remove, "user " + name, {}, {"The user's clients can no longer authenticate."}});
+  }
+}
+
+void compare_acls(manifest_comparison& c) {
+  const auto& wanted = c.desired.resources.acls;
+  if (!c.cluster.access) {
+    if (!wanted.empty()) c.reject("acls", "the cluster has no authorizer; set authorizer.class.name on every node");
+    return;
+  }
+  std::set<std::string> invalid_hosts;
+  for (const auto& entry : wanted) {
+    if (c.cluster.resources.acls.contains(entry)) continue;
+    // Kafka accepts any host, so an exported manifest can contain an invalid one.
+    if (!security::is_host(entry.host) && invalid_hosts.insert(entry.host).second)
+      c.reject("acl host " + entry.host, "expected an IP address or a CIDR range such as 10.0.0.0/8");
+    c.plan.new_acls.push_back(entry);
+    c.add({diff_action::add, manifest_acl_label(entry)});
+  }
+  for (const auto& entry : c.cluster.resources.acls) {
+    if (wanted.contains(entry) || !claims_acl(c.desired, entry) || !c.prunes()) continue;
+    c.plan.deleted_acls.push_back(entry);
+    c.add({diff_action::remove, manifest_acl_label(entry)});
+  }
+  if (!c.cluster.access->policy.is_enforced || (c.plan.new_acls.empty() && c.plan.deleted_acls.empty())) return;
+  check_lockout(c, *c.cluster.access);
+  add_acl_risks(c, *c.cluster.access);
+}
+
+void compare_quotas(manifest_comparison& c) {
+  const auto& existing = c.cluster.resources.quotas;
+  for (const auto& [target, wanted] : c.desired.resources.quotas) {
+    const auto current = existing.find(target);
+    const bool is_new = current == existing.end();
+    compare_quota(c, is_new ? diff_action::add : diff_action::change, target, wanted,
+                  is_new ? quota_limits() : current->second);
+  }
+  for (const auto& [target, current] : existing) {
+    if (!c.desired.resources.quotas.contains(target) && claims_quota(c.desired, target))
+      compare_quota(c, diff_action::remove, target, {}, current);
+  }
+}
+
+}  // namespace jackdaw::admin

@@ -1,0 +1,275 @@
+// Validates and executes a plan. Both send the same requests where Kafka has a validate-only mode.
+#include <fmt/format.h>
+
+#include <algorithm>
+
+#include "jackdaw/admin/acl_requests.hpp"
+#include "jackdaw/admin/authorized_operations.hpp"
+#include "jackdaw/admin/manifest_requests.hpp"
+#include "jackdaw/admin/quota_requests.hpp"
+#include "jackdaw/admin/reassignment_plans.hpp"
+#include "jackdaw/admin/reassignments.hpp"
+#include "jackdaw/admin/topic_requests.hpp"
+#include "jackdaw/protocol/messages/create_partitions.hpp"
+#include "jackdaw/protocol/messages/incremental_alter_configs.hpp"
+#include "manifest_batches.hpp"
+
+namespace jackdaw::admin {
+namespace {
+
+// Sends the changes that the cluster can validate.
+struct plan_sender {
+  net::client& client;
+  const manifest_plan& plan;
+  bool validate_only;
+  std::function<void(const std::string& label, const failure&)> on_rejected;
+
+  template <class Result>
+  void check_topic(std::string_view name, const Result& result) const {
+    if (result.error_code != protocol::error_code::none)
+      on_rejected("topic " + std::string(name), refused("rejected", result.error_code, result.error_message));
+  }
+
+  template <class Work>
+  void run(const std::string& label, const Work& work) const {
+    if (const auto done = attempt(work); !done) on_rejected(label, done.error());
+  }
+
+  void send_new_topics() const {
+    const auto records_of = [](const auto& topic) {
+      constexpr std::int32_t assumed_partitions = 50;
+      return 1 + static_cast<std::size_t>(topic.second.partitions.value_or(assumed_partitions)) +
+             topic.second.configs.size();
+    };
+    for (const auto& batch : manifest_batches(plan.new_topics, records_of)) {
+      protocol::create_topics_request request;
+      request.timeout_ms = timeout_of(client);
+      request.validate_only = validate_only;
+      for (const auto& [name, spec] : batch) {
+        auto& topic = request.topics.emplace_back();
+        topic.name = name;
+        topic.num_partitions = spec.partitions.value_or(-1);
+        topic.replication_factor = static_cast<std::int16_t>(spec.replication_factor.value_or(-1));
+        for (const auto& [key, value] : spec.configs) topic.configs.push_back({key, value, {}});
+      }
+      const auto response = need(client.call<protocol::create_topics_response>(request));
+      for (const auto& result : response.body.topics) check_topic(result.name, result);
+    }
+  }
+
+  void send_topic_configs() const {
+    for (const auto& batch :
+         manifest_batches(plan.topic_configs, [](const auto& topic) { return topic.second.size(); })) {
+      protocol::incremental_alter_configs_request request;
+      request.validate_only = validate_only;
+      for (const auto& [name, changes] : batch) {
+        auto& topic = request.resources.emplace_back();
+        topic.resource_type = static_cast<std::int8_t>(resource_type::topic);
+        topic.resource_name = name;
+        for (const auto& change : changes) {
+          const auto value =
+              change.operation == config_operation::set ? std::optional<std::string_view>(change.value) : std::nullopt;
+          topic.configs.push_back({change.name, static_cast<std::int8_t>(change.operation), value, {}});
+        }
+      }
+      const auto response = need(client.call<protocol::incremental_alter_configs_response>(request));
+      for (const auto& result : response.body.responses) check_topic(result.resource_name, result);
+    }
+  }
+
+  void send_partition_counts() const {
+    const auto records_of = [](const auto& topic) { return static_cast<std::size_t>(topic.second); };
+    for (const auto& batch : manifest_batches(plan.partition_counts, records_of)) {
+      protocol::create_partitions_request request;
+      request.timeout_ms = timeout_of(client);
+      request.validate_only = validate_only;
+      for (const auto& [name, count] : batch) {
+        auto& topic = request.topics.emplace_back();
+        topic.name = name;
+        topic.count = count;
+        topic.assignments.reset();
+      }
+      const auto response = need(client.call<protocol::create_partitions_response>(request));
+      for (const auto& result : response.body.results) check_topic(result.name, result);
+    }
+  }
+
+  void send_quota(const quota_target& target, const std::map<std::string, std::optional<double>>& limits) const {
+    std::vector<quota_entity_part> parts;
+    for (const auto& [type, name] : target) parts.push_back({type, std::optional<std::string_view>(name)});
+    std::vector<quota_change> changes;
+    for (const auto& [key, value] : limits) changes.push_back({key, value});
+    run(quota_label(target), [&] { change_quotas(client, parts, changes, validate_only); });
+  }
+
+  void send_all() const {
+    if (!plan.cluster_configs.empty())
+      run("cluster", [&] { change_configs(client, {resource_type::broker, ""}, plan.cluster_configs, validate_only); });
+    send_new_topics();
+    send_topic_configs();
+    send_partition_counts();
+    for (const auto& [target, limits] : plan.quotas) send_quota(target, limits);
+  }
+};
+
+std::vector<partition_move> replication_factor_moves(net::client& client, const manifest_plan& plan) {
+  std::map<std::int32_t, partition_selection> by_factor;
+  for (const auto& [topic, factor] : plan.replication_factors) by_factor[factor][topic] = std::nullopt;
+  std::vector<partition_move> all;
+  for (const auto& [factor, topics] : by_factor) {
+    for (auto& move : moves_of(plan_reassignment(client, topics, {.replicas = factor}).net_moves())) {
+      move.directories.clear();
+      if (move.from != move.to) all.push_back(std::move(move));
+    }
+  }
+  if (!all.empty()) require_space(client, all);
+  return all;
+}
+
+// A reassignment must include the partitions that this plan has added.
+void await_added_partitions(net::client& client, const manifest_plan& plan) {
+  for (const auto& [name, count] : plan.partition_counts) {
+    if (!plan.replication_factors.contains(name)) continue;
+    const auto deadline = net::client::clock::now() + client.options().request_timeout;
+    while (std::ssize(expect_topic(client, name, std::nullopt).partitions) < count) {
+      if (net::client::clock::now() > deadline)
+        throw refused(topic_named(name), protocol::error_code::request_timed_out);
+      client.poll(retry_pause);
+    }
+  }
+}
+
+void start_planned_reassignments(net::client& client, const manifest_plan& plan) {
+  await_added_partitions(client, plan);
+  for (const auto& batch : manifest_batches(replication_factor_moves(client, plan))) {
+    if (const auto rejected = ask_for_moves(client, batch, true); !rejected.empty()) throw rejected.front().why;
+  }
+}
+
+// By ID, so that a topic that was recreated after the plan survives.
+void delete_planned_topics(net::client& client, const manifest_plan& plan) {
+  for (const auto& batch : manifest_batches(plan.deleted_topics)) {
+    protocol::delete_topics_request request;
+    request.timeout_ms = timeout_of(client);
+    for (const auto& [name, id] : batch) request.topics.emplace_back().topic_id = id;
+    const auto response = need(client.call<protocol::delete_topics_response>(request));
+    for (const auto& result : response.body.responses) {
+      if (result.error_code != protocol::error_code::none &&
+          result.error_code != protocol::error_code::unknown_topic_id)
+        throw refused(topic_named(result.name.value_or("")), result.error_code, result.error_message);
+    }
+  }
+}
+
+// The cluster's ACLs change in one request, because the lockout check covers no state between two of them.
+std::vector<std::vector<metadata::acl>> planned_acl_batches(std::vector<metadata::acl> acls) {
+  const auto on_cluster = std::ranges::stable_partition(
+      acls, [](const auto& entry) { return entry.type != metadata::resource_type::cluster; });
+  std::vector<metadata::acl> last(on_cluster.begin(), on_cluster.end());
+  acls.erase(on_cluster.begin(), on_cluster.end());
+  auto batches = manifest_batches(acls);
+  if (!last.empty()) batches.push_back(std::move(last));
+  return batches;
+}
+
+void execute_access_changes(net::client& client, const manifest_plan& plan,
+                            const std::map<std::string, std::string>& passwords) {
+  for (const auto& [user, mechanisms] : plan.passwords) {
+    for (const auto mechanism : mechanisms) set_scram_password(client, user, {mechanism, passwords.at(user)});
+  }
+  for (const auto& batch : planned_acl_batches(plan.new_acls)) create_acls(client, batch);
+  for (const auto& batch : planned_acl_batches(plan.deleted_acls)) {
+    std::vector<acl_filter> filters;
+    for (const auto& entry : batch) filters.push_back(filter_for(entry));
+    delete_acls(client, filters);
+  }
+  for (const auto& [user, mechanism] : plan.deleted_credentials) delete_scram_credential(client, user, mechanism);
+  for (const auto& user : plan.deleted_users) remove_scram_user(client, user);
+}
+
+// These changes have no validate-only mode.
+void check_plan_permissions(net::client& client, manifest_plan& plan) {
+  const auto check = [&plan](const authorized_operations& all, metadata::acl_operation needed, const char* type) {
+    for (const auto& [name, operations] : all) {
+      if (std::ranges::count(operations, needed) == 0)
+        plan.errors.push_back(fmt::format("the plan requires {} on {} {}", security::word_of(needed), type, name));
+    }
+  };
+  if (!plan.new_acls.empty() || !plan.deleted_acls.empty() || !plan.passwords.empty() || !plan.deleted_users.empty() ||
+      !plan.deleted_credentials.empty() || !plan.replication_factors.empty())
+    check(authorized_cluster_operations(client), metadata::acl_operation::alter, "cluster");
+  std::vector<std::string> topics;
+  for (const auto& [name, id] : plan.deleted_topics) topics.push_back(name);
+  for (const auto& batch : manifest_batches(topics))
+    check(request_topic_operations(client, batch), metadata::acl_operation::remove, "topic");
+}
+
+// Whether the schema references a version that only this plan registers.
+bool has_pending_reference(registry_client& registry, const schema_candidate& candidate,
+                           const std::set<std::string>& changed_subjects) {
+  bool is_pending = false;
+  for (const auto& reference : candidate.references) {
+    const auto found =
+        attempt([&] { return fetch_version(registry, reference.subject, std::to_string(reference.version)); });
+    if (found) continue;
+    if (found.error().status != failure_kind::not_found || !changed_subjects.contains(reference.subject))
+      throw found.error();
+    is_pending = true;
+  }
+  return is_pending;
+}
+
+void validate_planned_schema(registry_client& registry, const std::string& subject, const schema_candidate& candidate,
+                             const std::set<std::string>& changed_subjects, manifest_plan& plan) {
+  if (has_pending_reference(registry, candidate, changed_subjects)) {
+    plan.notes.push_back("Subject " + subject +
+                         " is checked only when it is registered, because it references a new version.");
+    return;
+  }
+  if (candidate.references.empty()) need(schema::parse(candidate.type, candidate.schema));
+  const auto verdict = attempt([&] { return check_schema(registry, subject, "", candidate); });
+  if (!verdict && verdict.error().status != failure_kind::not_found) throw verdict.error();
+  const auto level = plan.compatibility_levels.find(subject);
+  const bool changes_level = level != plan.compatibility_levels.end();
+  if (!verdict || verdict->is_compatible || (changes_level && level->second == "NONE")) return;
+  auto why = unfit(subject, verdict->why);
+  for (const auto& reason : verdict->why.reasons) why.text += "\n- " + reason;
+  if (changes_level) why.text += "\nThe check uses the current compatibility level. Apply the new level first.";
+  throw why;
+}
+
+}  // namespace
+
+void validate_plan(net::client& client, registry_client* registry, const manifest& desired, manifest_plan& plan) {
+  const plan_sender sender{client, plan, true, [&](const std::string& label, const failure& why) {
+                             plan.errors.push_back(desired.error_at(label, why.text));
+                           }};
+  sender.send_all();
+  sender.run("replicationFactor", [&] { replication_factor_moves(client, plan); });
+  check_plan_permissions(client, plan);
+  std::set<std::string> changed_subjects;
+  for (const auto& entry : plan.new_schemas) {
+    sender.run("subject " + entry.first,
+               [&] { validate_planned_schema(*registry, entry.first, entry.second, changed_subjects, plan); });
+    changed_subjects.insert(entry.first);
+  }
+}
+
+void execute_plan(net::client& client, registry_client* registry, const manifest_plan& plan,
+                  const std::map<std::string, std::string>& passwords) {
+  const plan_sender sender{client, plan, false, [](const std::string& label, failure why) {
+                             why.text.insert(0, label + ": ");
+                             throw why;
+                           }};
+  sender.send_all();
+  start_planned_reassignments(client, plan);
+  for (const auto& [subject, level] : plan.compatibility_levels)
+    change_setting(*registry, registry_setting::level, subject, level);
+  for (const auto& [subject, candidate] : plan.new_schemas) register_schema(*registry, subject, candidate);
+  // Before the ACLs, because the plan can delete the ACLs that permit these deletions.
+  for (const auto& subject : plan.deleted_subjects) delete_versions(*registry, subject, "", false);
+  delete_planned_topics(client, plan);
+  execute_access_changes(client, plan, passwords);
+}
+
+}  // namespace jackdaw::admin

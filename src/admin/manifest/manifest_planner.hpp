@@ -1,0 +1,34 @@
+// The parts of plan_manifest.
+#pragma once
+
+#include "jackdaw/admin/manifest_plan.hpp"
+
+namespace jackdaw::admin {
+
+struct manifest_comparison {
+  const manifest& desired;
+  const cluster_snapshot& cluster;
+  const apply_options& options;
+  manifest_plan plan = {};
+  std::size_t unpruned = 0;
+
+  // Call once for each undeclared resource or value that the manifest claims. Returns whether to delete it.
+  bool prunes() {
+    if (!options.prune) ++unpruned;
+    return options.prune;
+  }
+  void reject(const std::string& label, std::string_view why) { plan.errors.push_back(desired.error_at(label, why)); }
+  // Ignores a change without details.
+  void add(diff_entry entry) {
+    if (entry.action != diff_action::change || !entry.details.empty()) plan.diff.push_back(std::move(entry));
+  }
+};
+
+void compare_cluster_configs(manifest_comparison& c);
+void compare_topics(manifest_comparison& c);
+void compare_users(manifest_comparison& c);
+void compare_acls(manifest_comparison& c);
+void compare_quotas(manifest_comparison& c);
+void compare_subjects(manifest_comparison& c);
+
+}  // namespace jackdaw::admin

@@ -1,0 +1,116 @@
+#include <gmock/gmock.h>
+
+#include "jackdaw/admin/manifest_plan.hpp"
+
+namespace jackdaw::admin {
+namespace {
+
+using testing::ElementsAre;
+using testing::HasSubstr;
+
+manifest manifest_of(std::string_view yaml) {
+  manifest parsed;
+  parse_manifest(
+      "dir/a.yaml", yaml, [](const std::string& path) { return '"' + path + '"'; }, parsed);
+  return parsed;
+}
+
+std::string manifest_error(std::string_view yaml) {
+  const auto parsed = attempt([&] { return manifest_of(yaml); });
+  return parsed ? "no error" : parsed.error().text;
+}
+
+manifest_plan plan_between(std::string_view current, std::string_view desired, const apply_options& options = {}) {
+  cluster_snapshot cluster;
+  cluster.resources = manifest_of(current).resources;
+  for (const auto& [name, topic] : cluster.resources.topics) cluster.topic_ids[name] = {};
+  cluster.access = {{true, {"User:root"}, false}, true, {cluster.resources.acls.begin(), cluster.resources.acls.end()}};
+  return plan_manifest(manifest_of(desired), cluster, options);
+}
+
+std::vector<std::string> plan_labels(const manifest_plan& plan) {
+  std::vector<std::string> labels;
+  for (const auto& entry : plan.diff) labels.push_back(static_cast<char>(entry.action) + entry.label);
+  return labels;
+}
+
+TEST(manifest, errors_have_file_and_line) {
+  const std::pair<const char*, const char*> cases[] = {
+      {"topics:\n- name: a\n  partition: 3", "dir/a.yaml:3: unknown key 'partition'"},
+      {"topics:\n- name: a\n  name: b", "dir/a.yaml:3: duplicate key 'name'"},
+      {"topics: [{name: a}]\n---\ntopics: [{name: a}]", "dir/a.yaml:3: duplicate topic a; it is also at dir/a.yaml:1"},
+      {"topics:\n- {name: a, partitions: '3'}", "dir/a.yaml:2: expected an integer"},
+      {"topics:\n- {name: a, partitions: 010}", "dir/a.yaml:2: expected an integer"},
+      {"topics:\n- name:", "dir/a.yaml:2: expected a string"},
+      {"topics:\n- {name: a, configs: {retention.ms: soon}}", "dir/a.yaml:2: Invalid value"},
+      {"topics:\n- name: app-store-changelog", "allowReserved"},
+      {"topics:\n\t- name: a", "dir/a.yaml:2: invalid YAML"},
+      {"acls:\n- {principal: a, operations: [read], topic: t, deny: yes}", "dir/a.yaml:2: expected true or false"},
+      {"acls:\n- {principal: a, operations: [reed], topic: t}", "dir/a.yaml:2: 'reed' is not a valid operation"},
+      {"quotas:\n- {user: a, limits: {rate: 1}}", "dir/a.yaml:2: unknown quota 'rate'"}};
+  for (const auto& [yaml, expected] : cases) EXPECT_THAT(manifest_error(yaml), HasSubstr(expected));
+}
+
+TEST(manifest, errors_omit_secrets) {
+  for (const auto* yaml : {"users: [{name: a, password: hunter2}]", "cluster: {configs: {ssl.key.password: hunter2}}"})
+    EXPECT_THAT(manifest_error(yaml), testing::AllOf(HasSubstr("a.yaml:1"), testing::Not(HasSubstr("hunter2"))));
+}
+
+TEST(manifest, names_stay_text_and_are_exported_with_quotes) {
+  const auto parsed = manifest_of("topics: [{name: no}, {name: 007}]");
+  EXPECT_EQ(print_manifest(parsed.resources, parsed.sections).yaml, "topics:\n- name: \"007\"\n- name: \"no\"\n");
+}
+
+TEST(manifest, own_keys_override_merged_keys) {
+  const auto parsed =
+      manifest_of("topics: [&a {name: a, partitions: 2, configs: {retention.ms: 1d}}, {<<: *a, name: b}]");
+  EXPECT_EQ(parsed.resources.topics.at("b"), (topic_spec{2, {}, {{"retention.ms", "86400000"}}}));
+}
+
+TEST(manifest_plan, prunes_only_claimed_resources_of_declared_sections) {
+  const auto* current = R"(
+topics: [{name: app.old}, {name: other}, {name: app-x-changelog, allowReserved: true},
+         {name: app-offsets, configs: {cleanup.policy: compact}}]
+users: [{name: app}]
+acls: [{principal: x, operations: [read], topic: app.old}, {principal: app, operations: [read], topic: other}])";
+  const auto* desired = "{prefixes: [app], topics: [], acls: []}";
+  EXPECT_TRUE(plan_between(current, desired).empty());
+  EXPECT_THAT(plan_labels(plan_between(current, desired, {.prune = true})),
+              ElementsAre("-topic app.old", "-acl allow User:x READ on topic app.old"));
+}
+
+TEST(manifest_plan, only_a_shorter_retention_needs_confirmation) {
+  const auto* current = "topics: [{name: a, configs: {retention.ms: 2d}}]";
+  EXPECT_TRUE(plan_between(current, "topics: [{name: a, configs: {retention.ms: 1d}}]").needs_confirmation());
+  EXPECT_FALSE(plan_between(current, "topics: [{name: a, configs: {retention.ms: 3d}}]").needs_confirmation());
+}
+
+TEST(manifest_plan, rejects_fewer_partitions_unknown_configs_and_missing_passwords) {
+  const auto plan =
+      plan_between("topics: [{name: a, partitions: 2}]",
+                   "topics:\n- {name: a, partitions: 1}\n- {name: b, configs: {retention.mss: 1}}\nusers: [{name: u}]");
+  EXPECT_THAT(plan.errors, ElementsAre(HasSubstr("a.yaml:2: topic a: the partition count cannot decrease"),
+                                       HasSubstr("a.yaml:3: topic b config retention.mss: unknown key"),
+                                       HasSubstr("a.yaml:4: user u: a new credential requires")));
+}
+
+TEST(manifest_plan, never_locks_out_the_caller) {
+  const auto* current =
+      "{users: [{name: me}], acls: [{principal: me, operations: [all], cluster: true, host: 10.0.0.0/8}]}";
+  const auto* desired = "{prefixes: [me], users: [], acls: []}";
+  const auto own = plan_between(current, desired, {.prune = true, .caller = "User:me"});
+  EXPECT_THAT(own.errors, ElementsAre(HasSubstr("locks out the caller")));
+  EXPECT_TRUE(own.deleted_users.empty());
+  EXPECT_THAT(plan_between(current, desired, {.prune = true}).errors, ElementsAre(HasSubstr("--principal")));
+  EXPECT_TRUE(plan_between(current, desired, {.prune = true, .caller = "User:root"}).errors.empty());
+}
+
+TEST(manifest_plan, registers_referenced_subjects_first) {
+  const auto plan = plan_between("", R"(
+schemas: [{subject: a, file: a.avsc, references: [{name: Z, subject: z, version: 1}]}, {subject: z, file: z.avsc}])");
+  EXPECT_THAT(plan_labels(plan), ElementsAre("+subject z", "+subject a"));
+  EXPECT_EQ(plan.new_schemas.front().second.schema, "\"dir/z.avsc\"");
+}
+
+}  // namespace
+}  // namespace jackdaw::admin
