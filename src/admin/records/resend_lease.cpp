@@ -27,7 +27,8 @@ resend_lease_action decide_resend_lease(const std::optional<resend_lease>& store
   if (stored->holder != own) return left_ms > 0 && left_ms <= 3 * resend_lease_ms ? wait : take_over;
   // A call after the last one repeats a step, which the leaders deduplicate.
   if (stored->expires_ms == 0 || left_ms > resend_lease_ms * 3 / 4) return proceed;
-  return left_ms > resend_lease_wait_ms ? extend : acquire;
+  // Also after it has expired: a caller that is always that slow would otherwise never write.
+  return extend;
 }
 
 std::string resend_lease_prefix(const resend_lease& lease) {

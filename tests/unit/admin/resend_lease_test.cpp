@@ -16,10 +16,10 @@ TEST(resend_lease, waits_only_for_a_running_resend) {
     EXPECT_EQ(action_of_producer_1(2, expires_ms), resend_lease_action::take_over);
 }
 
-TEST(resend_lease, holder_extends_it_or_acquires_it_again) {
+TEST(resend_lease, holder_extends_it_even_after_it_expired) {
   EXPECT_EQ(action_of_producer_1(1, 119'000), resend_lease_action::proceed);
   EXPECT_EQ(action_of_producer_1(1, 105'000), resend_lease_action::extend);
-  EXPECT_EQ(action_of_producer_1(1, 100'100), resend_lease_action::acquire);
+  EXPECT_EQ(action_of_producer_1(1, 50'000), resend_lease_action::extend);
   EXPECT_EQ(action_of_producer_1(1, 0), resend_lease_action::proceed);
 }
 
