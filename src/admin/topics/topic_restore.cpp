@@ -146,16 +146,18 @@ topic_restore start_topic_restore(coordinators& directory, const std::string& to
 topic_restore start_topic_restore_when_ready(coordinators& directory, const std::string& topic,
                                              const topic_restore_order& order,
                                              const std::function<void(const failure&)>& on_wait) {
-  using clock = net::client::clock;
-  const auto deadline = clock::now() + std::chrono::minutes(2);
+  const auto deadline = net::client::clock::now() + std::chrono::minutes(2);
   for (bool is_first = true;; is_first = false) {
     auto started = attempt([&] { return start_topic_restore(directory, topic, order); });
     if (started) return std::move(*started);
-    if (started.error().code != protocol::error_code::coordinator_load_in_progress || clock::now() >= deadline)
+    if (started.error().code != protocol::error_code::coordinator_load_in_progress ||
+        net::client::clock::now() >= deadline)
       throw failure(started.error());
     if (is_first) on_wait(started.error());
     // Each attempt reads the checkpoint from the store.
-    for (const auto retry_at = clock::now() + std::chrono::seconds(2); clock::now() < retry_at;) directory.pause();
+    for (const auto retry_at = net::client::clock::now() + std::chrono::seconds(2);
+         net::client::clock::now() < retry_at;)
+      directory.pause();
   }
 }
 
