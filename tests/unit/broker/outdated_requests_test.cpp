@@ -3,6 +3,7 @@
 #include "jackdaw/protocol/messages/add_offsets_to_txn.hpp"
 #include "jackdaw/protocol/messages/add_partitions_to_txn.hpp"
 #include "jackdaw/protocol/messages/end_txn.hpp"
+#include "jackdaw/protocol/messages/find_coordinator.hpp"
 #include "jackdaw/protocol/messages/init_producer_id.hpp"
 #include "jackdaw/protocol/messages/list_groups.hpp"
 
@@ -27,6 +28,12 @@ class outdated_requests : public forwarding {
     return ask<protocol::add_offsets_to_txn_response>(at, 0, version, begin)->body.error_code;
   }
   error_code end_at(broker_id at) { return ask<protocol::end_txn_response>(at, 0, version, end)->body.error_code; }
+  void find_coordinator_at(broker_id at, std::int16_t find_version) {
+    protocol::find_coordinator_request find;
+    find.key = "tx";
+    find.key_type = 1;
+    ask<protocol::find_coordinator_response>(at, 0, find_version, find);
+  }
   void commit_at(broker_id at, std::int64_t next) {
     const auto response = ask<protocol::offset_commit_response>(at, 0, 8, commit("g", "t", next));
     EXPECT_EQ(response->body.topics.at(0).partitions.at(0).error_code, error_code::none);
@@ -46,6 +53,7 @@ class kafkajs_transaction : public outdated_requests {
  protected:
   void begin_first() {
     version = 1;
+    for (const auto at : {far, near}) find_coordinator_at(at, 1);
     ASSERT_NO_FATAL_FAILURE(init_producer(far));
     ASSERT_EQ(begin_at(far), error_code::none);
   }
@@ -90,6 +98,20 @@ TEST_F(kafkajs_transaction, completes_if_the_controller_crashes_before_the_marke
 }
 
 TEST_F(outdated_requests, a_late_end_txn_does_not_commit_the_next_transaction) {
+  ASSERT_NO_FATAL_FAILURE(init_producer(far));
+  ASSERT_EQ(begin_at(far), error_code::none);
+  wait();
+  ASSERT_EQ(end_at(near), error_code::none);
+  wait();
+  ASSERT_EQ(begin_at(near), error_code::none);
+  EXPECT_EQ(end_at(far), error_code::not_coordinator);
+  EXPECT_EQ(stored_state(), metadata::transaction_state::ongoing);
+}
+
+// Like KafkaJS, older sarama sends no ApiVersions request. But it retries.
+TEST_F(outdated_requests, a_late_end_txn_of_older_sarama_does_not_commit_the_next_transaction) {
+  version = 1;
+  find_coordinator_at(far, 2);
   ASSERT_NO_FATAL_FAILURE(init_producer(far));
   ASSERT_EQ(begin_at(far), error_code::none);
   wait();
