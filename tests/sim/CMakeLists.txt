@@ -109,5 +109,7 @@ add_test(NAME sim_early_directory_move COMMAND jackdaw-sim --once --as-found --s
 add_test(NAME sim_restarted_brokers COMMAND jackdaw-sim --once --as-found --seed 81012 --scenario handovers --shape apart)
 # A batch waits for its verification until its transaction is aborted and the next one has begun.
 add_test(NAME sim_abandoned_batch COMMAND jackdaw-sim --once --as-found --seed 81020 --scenario reused-sequences --shape combined)
+# The last leader of a partition with two replicas gets a new disk, and the other replica is killed.
+add_test(NAME sim_replaced_last_leader COMMAND jackdaw-sim --once --as-found --seed 915000121 --scenario unregistered)
 
 jackdaw_reserve_core_per_test()

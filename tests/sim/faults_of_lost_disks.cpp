@@ -3,10 +3,8 @@
 #include <utility>
 #include <vector>
 
-#include "client.hpp"
 #include "fault.hpp"
-#include "jackdaw/metadata/replica_places.hpp"
-#include "jackdaw/protocol/messages/elect_leaders.hpp"
+#include "replaced_disk_recovery.hpp"
 #include "world.hpp"
 
 namespace jackdaw::sim {
@@ -53,7 +51,7 @@ class lost_disks final : public fault {
   }
   void heal(world& w) override {
     while (!losses_.empty()) mend(losses_.front().number);
-    elect_after_kills(w);
+    recovery_.start(w);
   }
 
  private:
@@ -65,31 +63,6 @@ class lost_disks final : public fault {
     std::string kept_at() const { return "/unmounted-" + std::to_string(number); }
   };
 
-  // If the other eligible replicas were killed and the last leader's disk was replaced, the partition waits for an
-  // operator. The election must still lose no record.
-  void elect_after_kills(world& w) {
-    w.time().after(std::chrono::seconds(5), [this, &w] { elect_after_kills(w); });
-    if (!std::ranges::all_of(w.nodes(), [](const auto& n) { return n->served_for() > std::chrono::seconds(1); }))
-      return;
-    protocol::elect_leaders_request request;
-    request.election_type = 1;  // unclean
-    auto& topics = request.topic_partitions.emplace();
-    for (const auto& t : w.topics()) {
-      for (std::int32_t p = 0; p < t.partitions; ++p) {
-        const auto* state = w.newest_image()->find_partition(t.id, partition_id{p});
-        if (state == nullptr || !state->isr.empty() || !state->elr.empty() || state->last_known_elr.size() < 2)
-          continue;
-        const auto* last = w.newest_image()->find_broker(state->last_known_elr[0]);
-        if (last == nullptr || metadata::has_its_directory(*state, *last)) continue;
-        if (topics.empty() || topics.back().topic != t.name) topics.emplace_back().topic = t.name;
-        topics.back().partitions.emplace_back(p);
-      }
-    }
-    if (topics.empty()) return;
-    if (!operator_) operator_ = std::make_unique<client>(w.time(), w.net(), w.next_client());
-    operator_->call<protocol::elect_leaders_response>(w.brokers().front()->id(), 2, request, std::chrono::seconds(5),
-                                                      [](const protocol::elect_leaders_response*) {});
-  }
   static bool may_die(world& w, const loss& l) {
     const auto& disks = l.node->disks();
     if (disks.has_metadata_log(l.disk) && !w.can_vote_without(*l.node)) return false;
@@ -142,7 +115,7 @@ class lost_disks final : public fault {
 
   option_values options_;
   std::vector<loss> losses_;
-  std::unique_ptr<client> operator_;
+  replaced_disk_recovery recovery_;
   std::uint64_t strikes_ = 0;
 };
 

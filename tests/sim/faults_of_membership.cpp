@@ -5,6 +5,7 @@
 #include "client.hpp"
 #include "fault.hpp"
 #include "jackdaw/protocol/messages/unregister_broker.hpp"
+#include "replaced_disk_recovery.hpp"
 #include "world.hpp"
 
 namespace jackdaw::sim {
@@ -42,9 +43,10 @@ class unregister final : public fault {
     w.struck("unregistered broker, " + what);
     return true;
   }
-  void heal(world&) override {
+  void heal(world& w) override {
     come_back();
     operator_.reset();
+    recovery_.start(w);
   }
 
  private:
@@ -79,6 +81,7 @@ class unregister final : public fault {
 
   option_values options_;
   std::unique_ptr<client> operator_;
+  replaced_disk_recovery recovery_;
   sim_node* gone_ = nullptr;
   std::uint64_t strikes_ = 0;
 };
