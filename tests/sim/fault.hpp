@@ -48,6 +48,7 @@ std::span<const fault_kind> network_faults();
 std::span<const fault_kind> infrastructure_faults();
 std::span<const fault_kind> quorum_faults();
 std::span<const fault_kind> disk_faults();
+std::span<const fault_kind> slow_disk_faults();
 std::span<const fault_kind> segment_faults();
 std::span<const fault_kind> copy_faults();
 std::span<const fault_kind> metadata_disk_faults();

@@ -11,7 +11,7 @@ std::vector<fault_kind> all_faults() {
   std::vector<fault_kind> out;
   for (const auto part : {process_faults(), network_faults(), disk_faults(), directory_faults(), lost_disk_faults(),
                           last_copy_faults(), membership_faults(), infrastructure_faults(), quorum_faults(),
-                          store_faults(), metadata_disk_faults(), segment_faults(), copy_faults()})
+                          store_faults(), metadata_disk_faults(), segment_faults(), copy_faults(), slow_disk_faults()})
     out.insert(out.end(), part.begin(), part.end());
   return out;
 }

@@ -1,4 +1,4 @@
-// Disks that are slow, full, or fail for a while.
+// Disks that are full, or fail for a while.
 #include <algorithm>
 #include <optional>
 #include <utility>
@@ -15,27 +15,6 @@ namespace jackdaw::sim {
 namespace {
 
 using testing::disk_operation;
-
-constexpr option_rule slow_disk_options[] = {
-    fault_every, fault_odds, {"lasts", option_type::wait, "100ms-3s"}, {"factor", option_type::count, "5-200"}};
-
-class slow_disk final : public fault {
- public:
-  explicit slow_disk(const option_values& o) : options_(o) {}
-  bool strike(world& w, random_source& random) override {
-    auto& n = *w.nodes()[random.below(w.nodes().size())];
-    n.set_disk_slowness(static_cast<std::uint64_t>(options_.range("factor").draw(random)));
-    w.time().after(options_.wait("lasts", random), [&n] { n.set_disk_slowness(1); });
-    w.struck("slow disk");
-    return true;
-  }
-  void heal(world& w) override {
-    for (auto& n : w.nodes()) n->set_disk_slowness(1);
-  }
-
- private:
-  option_values options_;
-};
 
 constexpr option_rule disk_options[] = {fault_every,
                                         fault_odds,
@@ -356,8 +335,7 @@ std::unique_ptr<fault> made_disk(const option_values& o) {
 }  // namespace
 
 std::span<const fault_kind> disk_faults() {
-  static const fault_kind kinds[] = {{{"slow_disk", slow_disk_options}, made_disk<slow_disk>},
-                                     {{"bad_disk", disk_options}, made_disk<bad_disk>},
+  static const fault_kind kinds[] = {{{"bad_disk", disk_options}, made_disk<bad_disk>},
                                      {{"bit_rot", rot_options}, made_disk<bit_rot>},
                                      {{"corrupt_batches", corruption_options}, made_disk<corrupt_batches>},
                                      {{"other_batch", rot_options}, made_disk<other_batch>}};

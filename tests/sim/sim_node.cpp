@@ -206,7 +206,8 @@ void sim_node::after_on_disk(broker::work_class what, timeline::task t) {
   const bool is_sync = what == broker::work_class::quorum || what == broker::work_class::sync;
   auto us = is_sync ? 100 + random_.below(600) : 20 + random_.below(300);
   if (random_.one_in(100)) us += random_.below(10'000);
-  world_.time.after(std::chrono::microseconds(us * slowness_), in_this_life(std::move(t)));
+  const duration delay = std::chrono::microseconds(us * slowness_);
+  world_.time.after(std::min(delay, disk_delay_max_), in_this_life(std::move(t)));
 }
 
 void sim_node::at_time(duration when, timeline::task t) { world_.time.at(when, in_this_life(std::move(t))); }

@@ -102,8 +102,11 @@ class sim_node final : broker::node_host, link_server {
   // --ignore-formatted` does. The process is down.
   void replace_disk(const std::string& mounted_at, bool is_formatted);
   sim_clock& clock() noexcept { return clock_; }
-  // What a worker takes longer, by this factor.
-  void set_disk_slowness(std::uint64_t factor) noexcept { slowness_ = factor; }
+  // Each worker job takes `factor` times as long, up to `delay_max`.
+  void set_disk_slowness(std::uint64_t factor, duration delay_max = duration::max()) noexcept {
+    slowness_ = factor;
+    disk_delay_max_ = delay_max;
+  }
   std::uint64_t disk_slowness() const noexcept { return slowness_; }
   // From now on it may say that it can't go on.
   void may_fail() noexcept { may_fail_ = true; }
@@ -168,6 +171,7 @@ class sim_node final : broker::node_host, link_server {
   std::uint64_t life_ = 0;
   std::uint64_t last_connection_ = 0;
   std::uint64_t slowness_ = 1;
+  duration disk_delay_max_ = duration::max();
   duration paused_until_{};
   duration ready_since_{};
   bool is_ready_ = false;
