@@ -25,7 +25,6 @@ struct connection {
   std::string software_name = "unknown";  // until ApiVersions says it (KIP-511)
   std::string software_version = "unknown";
   std::optional<std::int16_t> api_versions_version{};  // of the last successful ApiVersions request
-  std::optional<std::int16_t> find_coordinator_version{};
   // Fetches that wait for data; they go when the connection goes.
   std::vector<std::uint64_t> parked_fetches{};
   std::vector<std::uint64_t> sessions{};  // fetch sessions that were begun on it and end with it, by number

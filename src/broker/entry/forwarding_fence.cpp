@@ -29,8 +29,12 @@ request_stamp forwarding::stamp_of(number n, const request& r, const api_entry& 
   // Other reads have no sequence, and may overtake a change that is being rechecked.
   const bool is_ordered = is_fenced || entry.key == protocol::api_key::offset_fetch;
   const auto arrived = is_fenced ? shard_.held.arrival_time(now) : now;
-  return {mix_hash(here, r.connection()), is_ordered ? ++c->last_sequence : 0, arrived,
-          is_fenced ? std::min(arrived, c->send_times.on_request(now)) : now};
+  return {mix_hash(here, r.connection()),
+          is_ordered ? ++c->last_sequence : 0,
+          arrived,
+          is_fenced ? std::min(arrived, c->send_times.on_request(now)) : now,
+          false,
+          !c->api_versions_version};
 }
 
 bool forwarding::awaits_recheck(const connection& c) const {

@@ -12,23 +12,17 @@ inline bool has_kafkajs_handshake(const request& r) {
   return from != nullptr && from->api_versions_version.value_or(2) == 2;
 }
 
-// Older Java and sarama have that handshake too, so a workaround that is unsafe for them needs more evidence. KafkaJS
-// uses the versions of its first request on all its connections. That request is offered FindCoordinator v1, which has
-// the format of v2. Other clients use v2 whenever they use EndTxn v1.
-inline constexpr std::int16_t kafkajs_find_coordinator_version = 1;
-
-// Java numbers its requests across connections, and its first connection is only for bootstrapping.
-inline bool may_be_first_kafkajs_request(const request& api_versions) {
-  return api_versions.version() == 2 && api_versions.correlation() == correlation_id{0};
-}
-
-// KafkaJS looks up the coordinator at a random broker before each of these requests, and retries neither. After a
-// failed EndTxn, it sends nothing more in that epoch, so a late one cannot complete a later transaction.
-inline bool is_never_retried(const request& r) {
+// KafkaJS looks up the coordinator before each of these requests, and retries neither, so the broker retries for it.
+// Some older clients match too. That is harmless, because the fence needs more evidence (controller/request_fence.hpp).
+inline bool needs_broker_retries(const request& r) {
   const auto key = r.api().key;
   return (key == protocol::api_key::end_txn || key == protocol::api_key::add_offsets_to_txn) && r.version() == 1 &&
-         r.came_directly() && has_kafkajs_handshake(r) &&
-         r.client()->find_coordinator_version == kafkajs_find_coordinator_version;
+         has_kafkajs_handshake(r);
+}
+
+// Gives the fence that evidence. AddPartitionsToTxn v0 has the format of v1, the highest that KafkaJS supports.
+inline bool is_offered_only_v0(protocol::api_key key, std::int16_t api_versions_version) {
+  return key == protocol::api_key::add_partitions_to_txn && api_versions_version == 2;
 }
 
 }  // namespace jackdaw::broker

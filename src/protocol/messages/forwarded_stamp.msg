@@ -11,4 +11,5 @@ fields
   arrived_ns: int64
   sent_after_ns: int64
   is_rechecked: boolean
-  is_never_retried: boolean tag 0
+  needs_broker_retries: boolean tag 0
+  skips_api_versions: boolean tag 1

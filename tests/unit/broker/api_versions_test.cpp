@@ -47,26 +47,11 @@ TEST_F(api_versions, each_version_lists_the_whole_table) {
       const auto& row = expected[i];
       EXPECT_EQ(answer.api_keys[i].api_key, static_cast<std::int16_t>(row.key));
       EXPECT_EQ(answer.api_keys[i].min_version, row.advertised_min);
-      EXPECT_EQ(answer.api_keys[i].max_version, row.version_max);
+      const bool identifies_kafkajs = v == 2 && row.key == api_key::add_partitions_to_txn;
+      EXPECT_EQ(answer.api_keys[i].max_version, identifies_kafkajs ? 0 : row.version_max);
     }
     EXPECT_EQ(answer.finalized_features.empty(), v < 3);
   }
-}
-
-TEST_F(api_versions, only_the_first_request_of_kafkajs_is_offered_an_older_find_coordinator) {
-  test_broker b;
-  const auto offered = [&](std::int16_t version, std::int32_t correlation) {
-    auto request = bare_request(static_cast<std::int16_t>(api_key::api_versions), version);
-    store_be<std::int32_t>(request->data() + 4, correlation);
-    auto response = b.send_bytes(b.connection(), request);
-    for (const auto& row : b.decode<api_versions_response>(response, version).api_keys) {
-      if (row.api_key == static_cast<std::int16_t>(api_key::find_coordinator)) return row.max_version;
-    }
-    return std::int16_t{-1};
-  };
-  EXPECT_EQ(offered(2, 0), 1);
-  EXPECT_EQ(offered(2, 1), 6);
-  EXPECT_EQ(offered(0, 0), 6);
 }
 
 TEST_F(api_versions, an_unknown_version_is_answered_in_version_0_and_names_only_itself) {

@@ -2,8 +2,8 @@
 #include "forwarding_fixture.hpp"
 #include "jackdaw/protocol/messages/add_offsets_to_txn.hpp"
 #include "jackdaw/protocol/messages/add_partitions_to_txn.hpp"
+#include "jackdaw/protocol/messages/api_versions.hpp"
 #include "jackdaw/protocol/messages/end_txn.hpp"
-#include "jackdaw/protocol/messages/find_coordinator.hpp"
 #include "jackdaw/protocol/messages/init_producer_id.hpp"
 #include "jackdaw/protocol/messages/list_groups.hpp"
 
@@ -28,12 +28,6 @@ class outdated_requests : public forwarding {
     return ask<protocol::add_offsets_to_txn_response>(at, 0, version, begin)->body.error_code;
   }
   error_code end_at(broker_id at) { return ask<protocol::end_txn_response>(at, 0, version, end)->body.error_code; }
-  void find_coordinator_at(broker_id at, std::int16_t find_version) {
-    protocol::find_coordinator_request find;
-    find.key = "tx";
-    find.key_type = 1;
-    ask<protocol::find_coordinator_response>(at, 0, find_version, find);
-  }
   void commit_at(broker_id at, std::int64_t next) {
     const auto response = ask<protocol::offset_commit_response>(at, 0, 8, commit("g", "t", next));
     EXPECT_EQ(response->body.topics.at(0).partitions.at(0).error_code, error_code::none);
@@ -49,17 +43,38 @@ class outdated_requests : public forwarding {
   std::int16_t version = 3;
 };
 
+// Its EndTxn is v1, as in some older clients that retry.
 class kafkajs_transaction : public outdated_requests {
  protected:
-  void begin_first() {
+  void begin_first(std::int16_t add_partitions_version = 0) {
     version = 1;
-    for (const auto at : {far, near}) find_coordinator_at(at, 1);
+    auto topic = create("t", -1);
+    topic.topics[0].replication_factor = -1;
+    topic.topics[0].assignments.emplace_back().broker_ids = {near};
+    ask<protocol::create_topics_response>(far, 0, 7, topic);
     ASSERT_NO_FATAL_FAILURE(init_producer(far));
-    ASSERT_EQ(begin_at(far), error_code::none);
+    protocol::add_partitions_to_txn_request add;
+    add.v3_and_below_transactional_id = "tx";
+    add.v3_and_below_producer_id = end.producer_id.value();
+    add.v3_and_below_producer_epoch = end.producer_epoch.value();
+    add.v3_and_below_topics.emplace_back().name = "t";
+    add.v3_and_below_topics.back().partitions.emplace_back(0);
+    ask<protocol::add_partitions_to_txn_response>(far, 0, add_partitions_version, add);
+    ASSERT_EQ(stored_state(), metadata::transaction_state::ongoing);
+  }
+  void handshake_at(broker_id at) { ask<protocol::api_versions_response>(at, 0, 2, protocol::api_versions_request{}); }
+  void expect_late_end_is_rejected() {
+    wait();
+    ASSERT_EQ(end_at(near), error_code::none);
+    wait();
+    ASSERT_EQ(begin_at(near), error_code::none);
+    EXPECT_EQ(end_at(far), error_code::not_coordinator);
+    EXPECT_EQ(stored_state(), metadata::transaction_state::ongoing);
   }
 };
 
 TEST_F(kafkajs_transaction, follows_its_coordinator_to_idle_connections) {
+  handshake_at(far);
   ASSERT_NO_FATAL_FAILURE(begin_first());
   ASSERT_EQ(begin_at(near), error_code::none);
   for (const auto at : {far, near}) {
@@ -70,6 +85,17 @@ TEST_F(kafkajs_transaction, follows_its_coordinator_to_idle_connections) {
   }
 }
 
+TEST_F(kafkajs_transaction, is_not_confused_with_a_client_that_has_fixed_versions) {
+  ASSERT_NO_FATAL_FAILURE(begin_first(1));
+  expect_late_end_is_rejected();
+}
+
+TEST_F(kafkajs_transaction, is_not_confused_with_a_client_that_negotiates_on_each_connection) {
+  for (const auto at : {far, near}) handshake_at(at);
+  ASSERT_NO_FATAL_FAILURE(begin_first());
+  expect_late_end_is_rejected();
+}
+
 TEST_F(kafkajs_transaction, completes_at_a_broker_that_is_shutting_down) {
   ASSERT_NO_FATAL_FAILURE(begin_first());
   cluster.hand_over(far, [] {});
@@ -78,18 +104,7 @@ TEST_F(kafkajs_transaction, completes_at_a_broker_that_is_shutting_down) {
 }
 
 TEST_F(kafkajs_transaction, completes_if_the_controller_crashes_before_the_markers_are_written) {
-  auto topic = create("t", -1);
-  topic.topics[0].replication_factor = -1;
-  topic.topics[0].assignments.emplace_back().broker_ids = {near};
-  ask<protocol::create_topics_response>(far, 0, 7, topic);
   ASSERT_NO_FATAL_FAILURE(begin_first());
-  protocol::add_partitions_to_txn_request add;
-  add.v3_and_below_transactional_id = "tx";
-  add.v3_and_below_producer_id = end.producer_id.value();
-  add.v3_and_below_producer_epoch = end.producer_epoch.value();
-  add.v3_and_below_topics.emplace_back().name = "t";
-  add.v3_and_below_topics.back().partitions.emplace_back(0);
-  ask<protocol::add_partitions_to_txn_response>(far, 0, version, add);
   const auto response = client.send<protocol::end_txn_response>(far, 0, version, end);
   ASSERT_TRUE(cluster.run_until([&] { return stored_state() == metadata::transaction_state::prepare_commit; }));
   cluster.kill(*leader(), crash_kind::process);
@@ -98,20 +113,6 @@ TEST_F(kafkajs_transaction, completes_if_the_controller_crashes_before_the_marke
 }
 
 TEST_F(outdated_requests, a_late_end_txn_does_not_commit_the_next_transaction) {
-  ASSERT_NO_FATAL_FAILURE(init_producer(far));
-  ASSERT_EQ(begin_at(far), error_code::none);
-  wait();
-  ASSERT_EQ(end_at(near), error_code::none);
-  wait();
-  ASSERT_EQ(begin_at(near), error_code::none);
-  EXPECT_EQ(end_at(far), error_code::not_coordinator);
-  EXPECT_EQ(stored_state(), metadata::transaction_state::ongoing);
-}
-
-// Like KafkaJS, older sarama sends no ApiVersions request. But it retries.
-TEST_F(outdated_requests, a_late_end_txn_of_older_sarama_does_not_commit_the_next_transaction) {
-  version = 1;
-  find_coordinator_at(far, 2);
   ASSERT_NO_FATAL_FAILURE(init_producer(far));
   ASSERT_EQ(begin_at(far), error_code::none);
   wait();

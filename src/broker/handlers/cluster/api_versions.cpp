@@ -55,8 +55,7 @@ api_versions_response::api_version version_row(const request& r, const api_entry
   api_versions_response::api_version row;
   row.api_key = static_cast<std::int16_t>(e.key);
   row.min_version = e.advertised_min;
-  const bool identifies_kafkajs = e.key == protocol::api_key::find_coordinator && may_be_first_kafkajs_request(r);
-  row.max_version = identifies_kafkajs ? kafkajs_find_coordinator_version : e.version_max;
+  row.max_version = is_offered_only_v0(e.key, r.version()) ? std::int16_t{0} : e.version_max;
   return row;
 }
 

@@ -135,7 +135,6 @@ void answer_find(request& r, const find_coordinator_request& asked) {
 task<> handle_find_coordinator(request_ptr r) {
   find_coordinator_request asked;
   if (!r->decode(asked)) co_return;
-  if (auto* c = r->client()) c->find_coordinator_version = r->version();
   const bool names_any = r->version() < version_many_keys || !asked.coordinator_keys.empty();
   const auto verdict = verdict_on_kind(asked.key_type, r->version());
   const auto may_ask = [&](std::string_view key) { return why_denied(*r, asked.key_type, key) == error_code::none; };
