@@ -78,17 +78,19 @@ result<void> log_opener::create(partition_log& log) {
 }
 
 result<void> log_opener::open(partition_log& log, const open_options& options, recovery_report& report) {
-  auto content = examine_directory(log.disk_, log.directory_);
-  if (!content && content.error().code == errc::not_found && !options.must_exist) return create(log);
-  if (!content) return content.error();
-  if (auto checked = check_metadata(log, content->has_metadata); !checked) return checked;
-  const auto facts = survey_log(log.disk_, options, std::move(*content));
+  auto entries = log.disk_.list(log.directory_);
+  if (!entries && entries.error().code == errc::not_found && !options.must_exist) return create(log);
+  if (!entries) return entries.error();
+  const auto facts = survey_log(log.disk_, options, std::move(*entries));
   if (!facts) return facts.error();
   const auto plan = decide_opening(options, *facts);
   return log_opener{log.disk_, options, facts->content, facts->journal_end, plan, report, log}.apply();
 }
 
 result<void> log_opener::apply() {
+  log.topic_id_ = plan.topic_id;
+  if (auto repaired = apply_repairs(d, log.directory_, plan.repairs); !repaired) return repaired;
+  if (auto stored = store_topic_id(); !stored) return stored;
   report.synced_end = plan.synced_end;
   if (auto updated = update_tiered_marker(); !updated) return updated;
   auto bases = content.segments;
@@ -149,23 +151,12 @@ void log_opener::set_start_offsets() {
   log.log_start_ = keeps_start ? plan.log_start : std::max(plan.log_start, first);
 }
 
-// partition.metadata says which topic the directory belongs to. It is written again if a crash took the file.
-result<void> log_opener::check_metadata(partition_log& log, bool has_file) {
-  if (has_file) {
-    auto bytes = read_whole(log.disk_, log.directory_ + "/partition.metadata", 4096);
-    if (!bytes) return bytes.error();
-    if (auto id = decode_partition_metadata(as_text(*bytes))) {
-      if (log.topic_id_.is_zero()) log.topic_id_ = *id;
-      if (log.topic_id_ == *id) return {};
-      return fail(errc::invalid_argument, log.directory_ + " belongs to the topic with id " + to_string(*id) +
-                                              ", not " + to_string(log.topic_id_));
-    }
-  }
-  if (log.topic_id_.is_zero()) return {};
-  const auto written = write_partition_metadata(log.disk_, log.directory_, log.topic_id_);
+result<void> log_opener::store_topic_id() {
+  if (!plan.writes_topic_id) return {};
+  const auto written = write_partition_metadata(d, log.directory_, plan.topic_id);
   if (!written) return written.error();
   if (auto synced = (*written)->sync(); !synced) return synced;
-  return log.disk_.sync_directory(log.directory_);
+  return d.sync_directory(log.directory_);
 }
 
 result<void> log_opener::load_epochs() {

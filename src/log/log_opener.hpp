@@ -25,7 +25,6 @@ struct log_opener {
 
   static result<void> create(partition_log& log);
   static result<void> open(partition_log& log, const open_options& options, recovery_report& report);
-  static result<void> check_metadata(partition_log& log, bool has_file);
 
   partition_log::state& state() { return *log.state_; }
   leader_epochs& epochs() { return log.epochs_; }
@@ -33,6 +32,7 @@ struct log_opener {
   bool was_clean() const { return plan.expected.was_clean; }
 
   result<void> apply();
+  result<void> store_topic_id();
   result<void> open_empty();
   result<void> resume_journal();
   result<void> update_tiered_marker();

@@ -30,7 +30,7 @@ bool continues_restore(const directory_content& content, offset log_start) {
 
 bool have_checkpoints_caught_up(const open_options& options, const handed_over& handed) {
   return options.recovery_point >= handed.recovery_point && options.log_start_offset >= handed.log_start &&
-         options.cleaned_to >= handed.cleaned_to;
+         options.cleaned_to >= handed.cleaned_to && options.high_watermark >= handed.high_watermark;
 }
 
 std::vector<std::string> leftovers_of(const open_options& options, const log_facts& facts, const opening_plan& plan) {
@@ -38,7 +38,7 @@ std::vector<std::string> leftovers_of(const open_options& options, const log_fac
   auto names = content.leftovers;
   if (content.has_moved && have_checkpoints_caught_up(options, facts.handed)) names.emplace_back(handed_over_name);
   if (content.restoring_until != plan.restoring_until)
-    names.push_back(segment_path("", content.restoring_until, restoring_suffix).substr(1));
+    names.push_back(segment_file_name(content.restoring_until, restoring_suffix));
   if (content.journal != plan.journal) names.push_back(journal_id_file_name(content.journal));
   if (content.has_failed_sync && content.segments.empty()) names.emplace_back(sync_failed_name);
   return names;
@@ -55,7 +55,8 @@ checkpoint_offsets newest_checkpoints(const open_options& options, const handed_
 opening_plan decide_opening(const open_options& options, const log_facts& facts) {
   const auto& content = facts.content;
   const auto checkpoints = newest_checkpoints(options, facts.handed);
-  opening_plan plan;
+  opening_plan plan{.repairs = facts.repairs, .topic_id = facts.topic_id.value_or(options.topic_id)};
+  plan.writes_topic_id = !facts.topic_id && !options.topic_id.is_zero();
   plan.is_tiered_marker_lost = is_tiered_marker_lost(options, facts, checkpoints.log_start);
   plan.log_start = std::max(checkpoints.log_start, facts.tiered ? facts.tiered->log_start : offset{0});
   plan.cleaned_to = checkpoints.cleaned_to;

@@ -6,13 +6,16 @@
 #include <string>
 #include <vector>
 
+#include "file_repairs.hpp"
 #include "recovery.hpp"
 #include "tiered_marker.hpp"
 
 namespace jackdaw::log {
 
 struct log_facts {
-  directory_content content{};
+  std::optional<uuid> topic_id{};  // empty if partition.metadata is missing or corrupt
+  std::vector<file_repair> repairs{};
+  directory_content content{};             // after the repairs
   handed_over handed{};                    // all 0 without the file
   std::optional<imported_end> imported{};  // only at the first opening after an import
   std::optional<tiered_marker> tiered{};   // empty if the file is missing or corrupt
@@ -21,6 +24,9 @@ struct log_facts {
 };
 
 struct opening_plan {
+  std::vector<file_repair> repairs{};  // applied first
+  uuid topic_id{};
+  bool writes_topic_id = false;
   expected_log expected{};
   offset log_start{0};
   offset cleaned_to{0};

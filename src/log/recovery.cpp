@@ -4,7 +4,6 @@
 #include <limits>
 
 #include "compaction/swap_names.hpp"
-#include "compaction/swap_recovery.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "jackdaw/log/imported_epochs.hpp"
 #include "jackdaw/log/journal_format.hpp"
@@ -70,7 +69,7 @@ void drop_orphans(directory_content& content) {
     content.leftovers.push_back(removal_checkpoint_file());
   // Producer snapshots without the records that they were made from.
   while (content.segments.empty() && !content.snapshots.empty()) {
-    content.leftovers.push_back(segment_path("", content.snapshots.back(), ".snapshot").substr(1));
+    content.leftovers.push_back(segment_file_name(content.snapshots.back(), ".snapshot"));
     content.snapshots.pop_back();
   }
 }
@@ -127,21 +126,7 @@ std::optional<offset> base_of_file(std::string_view name) {
   return offset{*number};
 }
 
-result<directory_content> examine_directory(disk& d, const std::string& directory) {
-  auto entries = d.list(directory);
-  if (!entries) return entries.error();
-  auto settled = settle_swaps(d, directory, *entries);
-  if (!settled) return settled.error();
-  if (*settled) entries = d.list(directory);
-  if (!entries) return entries.error();
-  auto out = classify_files(*entries);
-  if (out.recovery_limit) {
-    const auto limit = read_recovery_limit(d, directory);
-    if (!limit) return limit.error();
-    out.recovery_limit = *limit;
-  }
-  return out;
-}
+std::string segment_file_name(offset base, const char* suffix) { return segment_path("", base, suffix).substr(1); }
 
 directory_content classify_files(const std::vector<directory_entry>& entries) {
   directory_content out;

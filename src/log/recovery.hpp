@@ -16,6 +16,7 @@ namespace jackdaw::log {
 
 // "00000000000000000042.log" -> 42
 std::optional<offset> base_of_file(std::string_view name);
+std::string segment_file_name(offset base, const char* suffix);
 
 // The files of a partition's directory, by kind.
 struct directory_content {
@@ -61,9 +62,6 @@ void store_truncated_gap(disk& d, const partition_log& log, offset_range gap);
 
 // An empty file that is named like a segment: a repair is restoring the missing segments before that offset.
 inline constexpr const char* restoring_suffix = ".restoring";
-
-// errc::not_found if there is no such directory. First finishes or undoes a compaction that a crash interrupted.
-result<directory_content> examine_directory(disk& d, const std::string& directory);
 
 // The file partition.metadata.
 result<uuid> decode_partition_metadata(std::string_view text);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 #include <string>
 
 #include "jackdaw/log/handover.hpp"
@@ -23,7 +24,7 @@ bool has_entries_without_id(const log::offset_checkpoint& checkpoint) {
 // directory, and its partition is added to `moved`.
 result<std::map<log::topic_partition, uuid>> topic_ids_of(log::disk& disk, log::log_directory& directory,
                                                           std::vector<log::found_partition> logs,
-                                                          std::vector<log::topic_partition>& moved) {
+                                                          std::set<log::topic_partition>& moved) {
   std::map<std::string, uuid> by_name;
   for (auto& one : logs) {
     const auto id = log::read_topic_id(disk, one.path);
@@ -45,23 +46,28 @@ result<std::map<log::topic_partition, uuid>> topic_ids_of(log::disk& disk, log::
     } else if (start.topic.is_zero() && start.value > offset{0} && one.path == directory.partition_path(one.tp)) {
       const auto kept = log::hand_over_log_start(disk, one.path, start.value);
       if (!kept && kept.error().code == errc::io) return kept.error();  // a broker must start with a full disk
-      if (kept) moved.push_back(one.tp);
+      if (kept) moved.insert(one.tp);
     }
   }
   return ids;
 }
 
+std::vector<log::found_partition> logs_then_orphans(const log::log_directory& directory, const log_inventory& found) {
+  std::vector<log::found_partition> logs;
+  for (const auto& [tp, one] : found.logs) logs.push_back({tp, directory.partition_path(tp), {}});
+  for (const auto& o : found.orphans) logs.push_back({{o.name.topic, o.name.partition}, o.path, {}});
+  return logs;
+}
+
 }  // namespace
 
-result<std::vector<log::topic_partition>> add_topic_ids_to_checkpoints(
-    log::disk& disk, log::log_directory& directory,
-    const std::function<std::vector<log::found_partition>()>& list_logs) {
+result<log_inventory> migrate_checkpoints(log::disk& disk, log::log_directory& directory, log_inventory found) {
   const auto all = {&directory.log_starts(), &directory.recovery_points(), &directory.high_watermarks(),
                     &directory.cleaned()};
-  std::vector<log::topic_partition> moved;
   if (std::ranges::none_of(all, [](const auto* checkpoint) { return has_entries_without_id(*checkpoint); }))
-    return moved;
-  const auto ids = topic_ids_of(disk, directory, list_logs(), moved);
+    return found;
+  std::set<log::topic_partition> moved;
+  const auto ids = topic_ids_of(disk, directory, logs_then_orphans(directory, found), moved);
   if (!ids) return ids.error();
   for (auto* checkpoint : all) {
     // A recovery point or high watermark without a log is the evidence that records were lost.
@@ -77,7 +83,11 @@ result<std::vector<log::topic_partition>> add_topic_ids_to_checkpoints(
     // A broker must start with a full disk. The next checkpoint write stores the changes.
     if (!checkpoint->write_now(disk) && checkpoint == &directory.log_starts()) directory.note_starts_without_id();
   }
-  return moved;
+  // A log that is opened with its start offset assumes that the checkpoint has it, and deletes its own copy.
+  for (auto& [tp, one] : found.logs) {
+    if (moved.contains(tp)) one.log_start_offset = {};
+  }
+  return found;
 }
 
 }  // namespace jackdaw::storage

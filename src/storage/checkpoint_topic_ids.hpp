@@ -2,20 +2,15 @@
 // same name.
 #pragma once
 
-#include <functional>
-#include <vector>
-
-#include "jackdaw/log/disk.hpp"
-#include "jackdaw/log/log_directory.hpp"
+#include "log_inventory.hpp"
 
 namespace jackdaw::storage {
 
 // Gives each entry without a topic ID the ID in its log's partition.metadata, or removes it, and writes the
-// checkpoints. `list_logs` returns the directory's logs, then its orphans. Must run at startup, before any log is
-// deleted or created. Reads and writes nothing if all entries have an ID. Fails if a log's ID cannot be read.
-// Returns the partitions whose log start offset has moved from the checkpoint to the log's own directory.
-result<std::vector<log::topic_partition>> add_topic_ids_to_checkpoints(
-    log::disk& disk, log::log_directory& directory,
-    const std::function<std::vector<log::found_partition>()>& list_logs);
+// checkpoints. Reads and writes nothing if all entries have an ID. Fails if a log's ID cannot be read.
+// Returns the inventory without the log start offsets that have moved from the checkpoint to a log's own directory.
+// Call it right after the directory is locked: that removes the clean-shutdown marker, without which the next startup
+// could not trust such entries.
+result<log_inventory> migrate_checkpoints(log::disk& disk, log::log_directory& directory, log_inventory found);
 
 }  // namespace jackdaw::storage

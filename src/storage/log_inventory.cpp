@@ -1,9 +1,5 @@
 #include "log_inventory.hpp"
 
-#include <algorithm>
-
-#include "checkpoint_topic_ids.hpp"
-
 namespace jackdaw::storage {
 namespace {
 
@@ -30,17 +26,6 @@ result<log_inventory> take_inventory(log::disk& d, log::log_directory& directory
   if (!orphans) return orphans.error();
   for (const auto& o : *orphans)
     found.orphans.push_back({o.name, o.path, checkpoints_of(directory, index, {o.name.topic, o.name.partition})});
-  auto moved = add_topic_ids_to_checkpoints(d, directory, [&] {
-    auto logs = *partitions;
-    for (const auto& o : *orphans) logs.push_back({{o.name.topic, o.name.partition}, o.path, {}});
-    return logs;
-  });
-  if (!moved) return moved.error();
-  std::sort(moved->begin(), moved->end());
-  // A log that is opened with its start offset assumes that the checkpoint has it, and deletes its own copy.
-  for (auto& [tp, one] : found.logs) {
-    if (std::binary_search(moved->begin(), moved->end(), tp)) one.log_start_offset = {};
-  }
   return found;
 }
 

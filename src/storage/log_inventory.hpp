@@ -16,7 +16,7 @@ struct log_inventory {
   std::vector<found_orphan> orphans{};
 };
 
-// Lists the directory, and migrates checkpoints that have no topic IDs. It opens no log.
+// The survey of a directory's logs. It only reads, and opens no log.
 result<log_inventory> take_inventory(log::disk& d, log::log_directory& directory, std::size_t index);
 
 }  // namespace jackdaw::storage

@@ -17,9 +17,12 @@ opened_log replace_other_topic(const data_directories& directories, const log_pl
   auto path = directories.directory_path(plan.directory) + '/' + name;
   if (auto renamed = disk.rename(plan.options.directory, path); !renamed) return {renamed.error()};
   opened_log opened;
+  opened.log = log::partition_log::open(disk, replacement_options(plan), &opened.report);
+  // A retry has the same plan, which requires the directory that was found at startup. The new one has no records.
+  if (!opened.log && disk.remove_all(plan.options.directory) && disk.rename(path, plan.options.directory))
+    return opened;
   opened.orphan_bytes = log::size_of(disk, path);
   opened.orphan = std::move(path);
-  opened.log = log::partition_log::open(disk, replacement_options(plan), &opened.report);
   return opened;
 }
 

@@ -37,7 +37,7 @@ log_plan plan_log(replica_facts facts) {
   options.log_start_offset = is_start_certain ? log_start : offset{0};
   options.cleaned_to = found.cleaned_to.of(facts.topic_id);
   plan.uncertain_log_start = is_start_certain ? offset{0} : log_start;
-  plan.high_watermark = found.high_watermark.of(facts.topic_id);
+  plan.high_watermark = options.high_watermark = found.high_watermark.of(facts.topic_id);
   plan.had_records = found.may_have_records_of(facts.topic_id);
   return plan;
 }

@@ -1,73 +1,20 @@
-// What was found on the disks, compared with the cluster's state: see data_directories::reconcile().
+// Compares the logs that were found at startup with the cluster metadata: surveys them, decides
+// (reconciliation_rules.hpp), and applies that plan.
 #include <fmt/format.h>
 
 #include <algorithm>
 #include <optional>
+#include <tuple>
 #include <utility>
 
-#include "jackdaw/base/quorum_recovery.hpp"
 #include "jackdaw/metadata/partition_visits.hpp"
 #include "jackdaw/storage/data_directories.hpp"
 #include "jackdaw/storage/deleted_log_names.hpp"
 #include "metadata_log_name.hpp"
+#include "reconciliation_rules.hpp"
 
 namespace jackdaw::storage {
 namespace {
-
-enum class fate { stays, removed, orphan };
-
-bool has_replica(const metadata::topic* topic, partition_id partition, broker_id self) {
-  return topic != nullptr && topic->has(partition) && topic->partition(partition).replicas.contains(self);
-}
-
-// Topic ids are never used again. So if the state has the log's topic id with other replicas, or a committed record
-// deleted that id, the log is surely of no use here.
-fate fate_of(const metadata::image& image, const std::set<uuid>& deleted, const log::topic_partition& tp,
-             const std::optional<uuid>& id, broker_id self) {
-  if (!id) return fate::orphan;
-  if (deleted.contains(*id)) return fate::removed;
-  const auto* topic = image.find_topic(*id);
-  if (topic == nullptr || topic->name() != tp.topic || !topic->has(tp.partition)) return fate::orphan;
-  return has_replica(topic, tp.partition, self) ? fate::stays : fate::removed;
-}
-
-// Metadata that a quorum recovery lost may have assigned the partition to this broker.
-bool predates_recovery(log::disk& d, const std::string& path, const metadata::partition_state* state) {
-  if (state != nullptr && state->is_unallocated) return true;
-  const auto generation = state == nullptr ? 0 : recovery_generation(state->leader_epoch);
-  return generation > 0 && recovery_generation(log::extent_of(d, path).first) < generation;
-}
-
-// Only doubtful logs need a look into their directories: the others are checked when they are opened.
-bool is_doubtful(const metadata::image& image, const std::set<std::string>& deleted_names,
-                 const log::topic_partition& tp, broker_id self) {
-  const auto* topic = image.find_topic(tp.topic);
-  return deleted_names.contains(tp.topic) || !has_replica(topic, tp.partition, self) ||
-         topic->partition(tp.partition).is_unallocated;
-}
-
-std::string removed_path(log::disk& d, const log::log_directory& directory, const log::topic_partition& tp,
-                         timestamp_ms now, const uuid& unique) {
-  const bool awaits_upload = is_marked_deleted_log(d, directory.partition_path(tp));
-  return awaits_upload ? deleted_log_path(d, directory.path(), tp, now) : directory.deleted_path(tp, unique);
-}
-
-log::orphan_reason reason_of_orphan(const std::optional<uuid>& id) {
-  return id ? log::orphan_reason::unknown_topic : log::orphan_reason::no_topic_id;
-}
-
-// Nothing unless this broker may have had records of the topic that now has the log's name.
-std::optional<log::checkpointed> expected_end(const metadata::image& image, const log::topic_partition& tp,
-                                              const found_log& found, fate what, broker_id self) {
-  if (what == fate::stays) return std::nullopt;
-  const auto* topic = image.find_topic(tp.topic);
-  if (!has_replica(topic, tp.partition, self) || topic->partition(tp.partition).is_unallocated) return std::nullopt;
-  if (!found.may_have_records_of(topic->id())) return std::nullopt;
-  // A deleted topic's log is normal after a topic was recreated, unless a checkpoint has records of the new topic.
-  const bool had_records = found.high_watermark.topic == topic->id() && found.high_watermark.value > offset{0};
-  if (what == fate::removed && !had_records) return std::nullopt;
-  return log::checkpointed{found.high_watermark.value, topic->id()};
-}
 
 bool is_here(const metadata::image& image, const log::topic_partition& tp, const log::checkpointed& row,
              broker_id self) {
@@ -85,79 +32,152 @@ std::string sentence_of_orphan(const std::string& was, const std::string& path, 
       was, size_bytes, path);
 }
 
-std::optional<reconciliation::moved> data_directories::rename_log(reconciliation& out, std::size_t directory,
-                                                                  std::string from, std::string to) {
-  const auto size = log::size_of(disk_, from);
-  if (const auto renamed = disk_.rename(from, to); !renamed) {
-    out.failures.push_back("Failed to rename " + from + " to " + to + ": " + renamed.error().detail);
+// It only reads.
+class reconciliation_survey {
+ public:
+  reconciliation_survey(const data_directories& directories, const cluster_view& cluster)
+      : directories_(directories), cluster_(cluster) {}
+
+  reconciliation_facts run() &&;
+
+ private:
+  surveyed_log read(const log::topic_partition& name, const found_log& found, std::string path) const;
+  surveyed_log read(const log::topic_partition& name, const found_log& found) const {
+    return read(name, found, directories_.directories_[found.directory]->partition_path(name));
+  }
+  void add_selected(const log::topic_partition& name);
+
+  const data_directories& directories_;
+  const cluster_view& cluster_;
+  reconciliation_facts facts_;
+};
+
+reconciliation_facts reconciliation_survey::run() && {
+  for (const auto& [name, found] : directories_.found_) {
+    if (cluster_.needs_topic_id(name)) add_selected(name);
+  }
+  for (const auto& [name, found] : directories_.namesakes_) {
+    facts_.namesakes.push_back(read(name, found));
+    add_selected(name);
+  }
+  for (const auto& [name, found] : directories_.older_copies_) {
+    facts_.copies.push_back(read(name, found));
+    add_selected(name);
+  }
+  for (const auto& orphan : directories_.orphans_) {
+    auto& one = facts_.orphans.emplace_back(read({orphan.name.topic, orphan.name.partition}, orphan.log, orphan.path));
+    one.orphan_reason = orphan.name.reason;
+    if (const auto* topic = one.topic_id ? cluster_.image.find_topic(*one.topic_id) : nullptr)
+      add_selected({topic->name(), orphan.name.partition});
+  }
+  facts_.futures = directories_.futures_;
+  return std::move(facts_);
+}
+
+void reconciliation_survey::add_selected(const log::topic_partition& name) {
+  const auto* found = directories_.find(name);
+  if (found != nullptr && !facts_.logs.contains(name)) facts_.logs.emplace(name, read(name, *found));
+}
+
+surveyed_log reconciliation_survey::read(const log::topic_partition& name, const found_log& found,
+                                         std::string path) const {
+  auto& disk = directories_.disk();
+  surveyed_log one{name, std::move(path), found, directories_.directory_id(found.directory)};
+  one.topic_id = log::topic_id_of(disk, one.path);
+  one.has_move_marker = disk.exists(one.path + log::moved_here_marker);
+  one.awaits_upload = is_marked_deleted_log(disk, one.path);
+  if (one.topic_id && cluster_.needs_last_batch(*one.topic_id, name.partition))
+    std::tie(one.last_epoch, one.log_end) = log::extent_of(disk, one.path);
+  return one;
+}
+
+// Each log changes by one rename, so a crash leaves it under its old or its new name. The next startup decides again.
+class reconciliation_writer {
+ public:
+  reconciliation_writer(data_directories& directories, timestamp_ms now, uuid unique)
+      : directories_(directories), disk_(directories.disk()), now_(now), unique_(unique) {}
+
+  reconciliation apply(reconciliation_plan plan) &&;
+
+ private:
+  void apply_change(const log_change& change);
+  std::optional<reconciliation::moved> rename(const log_change& change, std::string to);
+
+  data_directories& directories_;
+  log::disk& disk_;
+  const timestamp_ms now_;
+  const uuid unique_;
+  reconciliation out_;
+};
+
+reconciliation reconciliation_writer::apply(reconciliation_plan plan) && {
+  directories_.namesakes_.clear();
+  directories_.older_copies_.clear();
+  directories_.futures_ = std::move(plan.futures);
+  directories_.vanished_.insert(plan.vanished.begin(), plan.vanished.end());
+  // A log that is not selected stays unused even if its rename fails.
+  for (const auto& [name, found] : plan.selected) {
+    directories_.found_.erase(name);
+    if (found) directories_.found_.emplace(name, *found);
+  }
+  for (const auto& change : plan.changes) apply_change(change);
+  for (const auto& [name, topic] : plan.unexpected) {
+    if (directories_.found_.contains(name)) directories_.unexpected_.emplace(topic, name.partition);
+  }
+  for (const auto i : out_.changed) {
+    if (auto synced = disk_.sync_directory(directories_.directory_path(i)); !synced)
+      out_.failures.push_back(synced.error().detail);
+  }
+  return std::move(out_);
+}
+
+void reconciliation_writer::apply_change(const log_change& change) {
+  const auto& name = change.name;
+  const auto& directory = *directories_.directories_[change.found.directory];
+  switch (change.action) {
+    case log_action::remove:
+      if (rename(change, directory.deleted_path(name, unique_))) out_.removed.push_back(name);
+      return;
+    case log_action::keep_for_upload:
+      if (rename(change, deleted_log_path(disk_, directory.path(), name, now_))) out_.removed.push_back(name);
+      return;
+    case log_action::remove_move_source:
+      rename(change, directory.deleted_path(name, {static_cast<std::uint64_t>(now_.value), change.found.directory}));
+      return;
+    case log_action::remove_move_marker: static_cast<void>(disk_.remove(change.path + log::moved_here_marker)); return;
+    case log_action::quarantine:
+      if (auto moved = rename(change, directory.path() + '/' + log::orphan_directory_name(name, change.reason, now_)))
+        out_.set_aside.push_back(std::move(*moved));
+      return;
+    case log_action::restore:
+      if (auto moved = rename(change, directory.partition_path(name))) {
+        out_.came_back.push_back(std::move(*moved));
+        directories_.found_.emplace(name, change.found);
+      }
+      return;
+  }
+}
+
+std::optional<reconciliation::moved> reconciliation_writer::rename(const log_change& change, std::string to) {
+  const auto size = log::size_of(disk_, change.path);
+  if (const auto renamed = disk_.rename(change.path, to); !renamed) {
+    out_.failures.push_back("Failed to rename " + change.path + " to " + to + ": " + renamed.error().detail);
     return std::nullopt;
   }
-  out.changed.insert(directory);
-  return reconciliation::moved{std::move(from), std::move(to), size};
+  out_.changed.insert(change.found.directory);
+  return reconciliation::moved{change.path, std::move(to), size};
 }
 
 reconciliation data_directories::reconcile(const metadata::image& image,
                                            const std::set<metadata::topic_name_and_id>& deleted, broker_id self,
                                            timestamp_ms now, uuid unique) {
-  reconciliation out;
-  std::set<uuid> ids;
-  std::set<std::string> names;
-  for (const auto& t : deleted) {
-    ids.insert(t.id);
-    names.insert(t.name);
-  }
-  settle_namesakes(out, image, ids, self, now, unique);
-  settle_copies(out, image, self, now);
-  std::erase_if(found_, [&](const auto& entry) {
-    const auto& [tp, found] = entry;
-    if (tp.topic == metadata_topic || !is_doubtful(image, names, tp, self)) return false;
-    const auto& directory = *directories_[found.directory];
-    const auto path = directory.partition_path(tp);
-    const auto id = log::topic_id_of(disk_, path);
-    const auto what = fate_of(image, ids, tp, id, self);
-    if (const auto end = expected_end(image, tp, found, what, self)) vanished_.emplace(tp, *end);
-    if (what == fate::removed && predates_recovery(disk_, path, image.find_partition(*id, tp.partition))) {
-      set_aside(out, found.directory, path, tp, log::orphan_reason::quorum_recovery, now);
-      return true;
-    }
-    if (what == fate::removed &&
-        rename_log(out, found.directory, path, removed_path(disk_, directory, tp, now, unique)))
-      out.removed.push_back(tp);
-    if (what != fate::orphan) return what != fate::stays;
-    set_aside(out, found.directory, path, tp, reason_of_orphan(id), now);
-    return true;
-  });
-  std::erase_if(futures_, [&](const found_future& copy) {
-    const auto* topic = copy.tp ? image.find_topic(copy.tp->topic) : nullptr;
-    if (!copy.tp || (topic != nullptr && topic->has(copy.tp->partition))) return false;
-    set_aside(out, copy.directory, copy.path, *copy.tp, log::orphan_reason::unfinished_copy, now);
-    return true;
-  });
-  bring_back_orphans(out, image, self);
-  find_unexpected(out, image, now);
+  const cluster_view cluster(image, deleted, self);
+  auto facts = reconciliation_survey(*this, cluster).run();
+  auto plan = decide_reconciliation(std::move(facts), cluster);
+  auto outcome = reconciliation_writer(*this, now, unique).apply(std::move(plan));
   find_unaccounted(image, self);
   count_partitions();
-  for (const auto i : out.changed) {
-    if (auto synced = disk_.sync_directory(directory_path(i)); !synced) out.failures.push_back(synced.error().detail);
-  }
-  return out;
-}
-
-// An empty log must not claim the partition, because another replica may have records.
-void data_directories::find_unexpected(reconciliation& out, const metadata::image& image, timestamp_ms now) {
-  std::erase_if(found_, [&](const auto& entry) {
-    const auto& [tp, found] = entry;
-    const auto* topic = image.find_topic(tp.topic);
-    if (topic == nullptr || !topic->has(tp.partition) || !topic->partition(tp.partition).is_unallocated) return false;
-    const auto path = directories_[found.directory]->partition_path(tp);
-    const auto checkpointed = std::max(found.recovery_point.of(topic->id()), found.log_start_offset.of(topic->id()));
-    if (checkpointed <= offset{0} && log::extent_of(disk_, path).second == offset{0}) {
-      set_aside(out, found.directory, path, tp, log::orphan_reason::quorum_recovery, now);
-      return true;
-    }
-    unexpected_.emplace(topic->id(), tp.partition);
-    return false;
-  });
+  return outcome;
 }
 
 void data_directories::find_unaccounted(const metadata::image& image, broker_id self) {
@@ -167,79 +187,6 @@ void data_directories::find_unaccounted(const metadata::image& image, broker_id 
                                if (state.replicas.contains(self) && !found_.contains({topic.name(), p}))
                                  unaccounted_.emplace(topic.id(), p);
                              });
-}
-
-// Of two logs of one partition that one counts whose directory the state names. What a move has left behind goes.
-void data_directories::settle_copies(reconciliation& out, const metadata::image& image, broker_id self,
-                                     timestamp_ms now) {
-  for (auto& [tp, copy] : std::exchange(older_copies_, {})) {
-    const auto* topic = image.find_topic(tp.topic);
-    const auto counts = found_.find(tp);
-    if (topic == nullptr || !topic->has(tp.partition) || counts == found_.end()) {
-      set_aside(out, copy.directory, directories_[copy.directory]->partition_path(tp), tp,
-                log::orphan_reason::older_copy, now);
-      continue;
-    }
-    const auto named = topic->partition(tp.partition).directories.of(self);
-    if (named == directory_id(copy.directory)) std::swap(counts->second, copy);
-    const auto& directory = *directories_[copy.directory];
-    const auto marker = directories_[counts->second.directory]->partition_path(tp) + log::moved_here_marker;
-    const bool has_moved = disk_.exists(marker) &&
-                           (named == metadata::moving_directory || named == directory_id(counts->second.directory));
-    if (has_moved) {
-      const uuid unique{static_cast<std::uint64_t>(now.value), copy.directory};
-      rename_log(out, copy.directory, directory.partition_path(tp), directory.deleted_path(tp, unique));
-    } else {
-      set_aside(out, copy.directory, directory.partition_path(tp), tp, log::orphan_reason::older_copy, now);
-    }
-    if (disk_.exists(marker)) static_cast<void>(disk_.remove(marker));
-  }
-}
-
-void data_directories::set_aside(reconciliation& out, std::size_t directory, const std::string& path,
-                                 const log::topic_partition& tp, log::orphan_reason why, timestamp_ms now) {
-  auto moved =
-      rename_log(out, directory, path, directory_path(directory) + '/' + log::orphan_directory_name(tp, why, now));
-  if (moved) out.set_aside.push_back(std::move(*moved));
-}
-
-void data_directories::settle_namesakes(reconciliation& out, const metadata::image& image,
-                                        const std::set<uuid>& deleted, broker_id self, timestamp_ms now, uuid unique) {
-  for (auto& [tp, other] : namesakes_) {
-    const auto path_in = [&, &name = tp](std::size_t i) { return directories_[i]->partition_path(name); };
-    auto& counts = found_.at(tp);
-    if (fate_of(image, deleted, tp, log::topic_id_of(disk_, path_in(other.directory)), self) == fate::stays)
-      std::swap(counts, other);
-    const auto path = path_in(other.directory);
-    const auto id = log::topic_id_of(disk_, path);
-    if (fate_of(image, deleted, tp, id, self) != fate::removed) {
-      set_aside(out, other.directory, path, tp, log::orphan_reason::unknown_topic, now);
-    } else if (rename_log(out, other.directory, path,
-                          removed_path(disk_, *directories_[other.directory], tp, now, unique))) {
-      out.removed.push_back(tp);
-    }
-  }
-  namesakes_.clear();
-}
-
-void data_directories::bring_back_orphans(reconciliation& out, const metadata::image& image, broker_id self) {
-  for (const auto& orphan : orphans_) {
-    const auto& why = orphan.name.reason;
-    if (why == log::name_of(log::orphan_reason::unfinished_copy) ||
-        why == log::name_of(log::orphan_reason::older_copy) ||
-        why == log::name_of(log::orphan_reason::quorum_recovery) || why == log::name_of(log::orphan_reason::failback))
-      continue;
-    const auto id = log::topic_id_of(disk_, orphan.path);
-    const auto* topic = id ? image.find_topic(*id) : nullptr;
-    if (!has_replica(topic, orphan.name.partition, self)) continue;
-    const log::topic_partition tp{topic->name(), orphan.name.partition};
-    if (found_.contains(tp)) continue;
-    const auto to = directories_[orphan.log.directory]->partition_path(tp);
-    auto moved = rename_log(out, orphan.log.directory, orphan.path, to);
-    if (!moved) continue;
-    out.came_back.push_back(std::move(*moved));
-    found_.emplace(tp, orphan.log).first->second.clean = false;
-  }
 }
 
 // Rows of orphans stay: without its log start, one that comes back would bring back deleted records.

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "checkpoint_topic_ids.hpp"
 #include "directory_rules.hpp"
 #include "epoch_rules.hpp"
 #include "jackdaw/storage/data_directories.hpp"
@@ -18,13 +19,17 @@ class startup {
           const startup_plan& plan)
       : out_(out), config_(config), facts_(facts), plan_(plan), metadata_(facts[plan.metadata_index]) {}
 
-  result<void> apply();
+  result<void> lock_metadata_directory();
+  // Then, for each of log.dirs in order: lock_log_dir(), and add_log_dir() or set_offline().
+  result<std::unique_ptr<log::log_directory>> lock_log_dir(std::size_t i);
+  void add_log_dir(std::unique_ptr<log::log_directory> directory, log_inventory found);
+  // Returns the error if startup cannot continue without the directory.
+  result<void> set_offline(std::size_t i, const error& why);
+  result<void> finish();
 
  private:
   result<std::unique_ptr<log::log_directory>> lock(std::size_t i) const;
   result<void> check_list_unchanged(const std::optional<directory_list>& surveyed) const;
-  result<void> open_log_dir(std::size_t i);
-  result<void> add_log_dir(std::unique_ptr<log::log_directory> directory);
   void add_log(const log::topic_partition& tp, const found_log& found);
   void find_vanished();
   void record(directory_list_file file);
@@ -34,6 +39,7 @@ class startup {
   const std::span<const directory_facts> facts_;
   const startup_plan& plan_;
   const directory_facts& metadata_;
+  std::optional<directory_list_file> list_file_;
 };
 
 result<std::unique_ptr<data_directories>> data_directories::open(log::disk& d, const broker_config& config,
@@ -44,12 +50,25 @@ result<std::unique_ptr<data_directories>> data_directories::open(log::disk& d, c
   const auto plan = decide_startup(*facts, config, random);
   if (!plan) return plan.error();
   std::unique_ptr<data_directories> opened(new data_directories(d, plan->cluster_id, config.log_dirs.size()));
-  if (auto applied = startup(*opened, config, *facts, *plan).apply(); !applied) return applied.error();
+  startup node(*opened, config, *facts, *plan);
+  if (auto locked = node.lock_metadata_directory(); !locked) return locked.error();
+  for (std::size_t i = 0; i < config.log_dirs.size(); ++i) {
+    auto directory = node.lock_log_dir(i);
+    // The logs' own survey and migration, which need the lock. reconcile() decides what happens to them.
+    auto logs = directory ? take_inventory(d, **directory, i) : directory.error();
+    if (logs) logs = migrate_checkpoints(d, **directory, std::move(*logs));
+    if (logs) {
+      node.add_log_dir(std::move(*directory), std::move(*logs));
+    } else if (auto skipped = node.set_offline(i, logs.error()); !skipped) {
+      return skipped.error();
+    }
+  }
+  if (auto finished = node.finish(); !finished) return finished.error();
   return opened;
 }
 
 // The metadata directory is first: it lists the others, so a startup that is interrupted after it can be repeated.
-result<void> startup::apply() {
+result<void> startup::lock_metadata_directory() {
   auto metadata = lock(plan_.metadata_index);
   if (!metadata) return metadata.error();
   const auto stored = metadata_.has_list_file ? std::optional(*metadata_.list) : std::nullopt;
@@ -59,19 +78,17 @@ result<void> startup::apply() {
     return unchanged;
   }
   // Once the node uses a directory that an operator has formatted, only the list shows which one it replaces.
-  directory_list_file file(out_.disk_, metadata_.path, stored);
-  file.store(plan_.list);
-  const auto count = config_.log_dirs.size();
+  list_file_.emplace(out_.disk_, metadata_.path, stored).store(plan_.list);
   out_.metadata_index_ = plan_.metadata_index;
-  if (plan_.metadata_index == count) out_.metadata_only_ = std::move(*metadata);
-  for (std::size_t i = 0; i < count; ++i) {
-    if (auto added = i == plan_.metadata_index ? add_log_dir(std::move(*metadata)) : open_log_dir(i); !added)
-      return added;
-  }
-  if (out_.failed_count() == count) return out_.failed_at_start_.back();
+  out_.metadata_only_ = std::move(*metadata);  // until lock_log_dir() finds it among log.dirs
+  return {};
+}
+
+result<void> startup::finish() {
+  if (out_.failed_count() == out_.directory_count()) return out_.failed_at_start_.back();
   out_.count_partitions();
   find_vanished();
-  record(std::move(file));
+  record(std::move(*list_file_));
   return {};
 }
 
@@ -92,25 +109,24 @@ result<std::unique_ptr<log::log_directory>> startup::lock(std::size_t i) const {
                                   {plan_.cluster_id, config_.node_id, uuid{}, plan_.metadata_id}, planned.new_id);
 }
 
-result<void> startup::open_log_dir(std::size_t i) {
-  auto locked = lock(i);
-  auto added = locked ? add_log_dir(std::move(*locked)) : result<void>(locked.error());
-  const bool is_offline = !added && (plan_.directories[i].offline_reason || added.error().code == errc::io);
-  if (!is_offline) return added;
+result<std::unique_ptr<log::log_directory>> startup::lock_log_dir(std::size_t i) {
+  if (i == plan_.metadata_index) return std::exchange(out_.metadata_only_, nullptr);
+  return lock(i);
+}
+
+result<void> startup::set_offline(std::size_t i, const error& why) {
+  if (i == plan_.metadata_index || (!plan_.directories[i].offline_reason && why.code != errc::io)) return why;
   out_.directories_.push_back(log::log_directory::missing(out_.disk_, facts_[i].path));
   out_.set_failed(i);
-  out_.failed_at_start_.push_back(added.error());
+  out_.failed_at_start_.push_back(why);
   return {};
 }
 
-result<void> startup::add_log_dir(std::unique_ptr<log::log_directory> directory) {
-  auto found = take_inventory(out_.disk_, *directory, out_.directories_.size());
-  if (!found) return found.error();
+void startup::add_log_dir(std::unique_ptr<log::log_directory> directory, log_inventory found) {
   out_.directories_.push_back(std::move(directory));
-  for (const auto& [tp, one] : found->logs) add_log(tp, one);
-  std::ranges::move(found->futures, std::back_inserter(out_.futures_));
-  std::ranges::move(found->orphans, std::back_inserter(out_.orphans_));
-  return {};
+  for (const auto& [tp, one] : found.logs) add_log(tp, one);
+  std::ranges::move(found.futures, std::back_inserter(out_.futures_));
+  std::ranges::move(found.orphans, std::back_inserter(out_.orphans_));
 }
 
 // A crash right after a move can leave a partition in two directories, and so can a directory that was away while the

@@ -54,6 +54,7 @@ struct open_options {
   // A replica or a backup can have the records. Missing first segments then count as lost instead of deleted.
   bool may_have_copies = false;
   const recovered_journal* journal = nullptr;  // of the log directory; without it, nothing is replayed
+  offset high_watermark{INT64_MAX};  // from the checkpoint. The file `handed-over` stays while it has a higher one
 };
 
 // What opening a log found and did. The caller logs it when `notable()`.

@@ -155,23 +155,14 @@ class data_directories {
 
  private:
   friend class startup;
+  friend class reconciliation_survey;
+  friend class reconciliation_writer;
   data_directories(log::disk& d, std::string cluster_id, std::size_t count);
 
   const log::log_directory& metadata() const noexcept {
     return metadata_only_ ? *metadata_only_ : *directories_[metadata_index_];
   }
   void count_partitions();
-
-  // Parts of reconcile(): each of them renames, and notes what it did.
-  std::optional<reconciliation::moved> rename_log(reconciliation& out, std::size_t directory, std::string from,
-                                                  std::string to);
-  void set_aside(reconciliation& out, std::size_t directory, const std::string& path, const log::topic_partition& tp,
-                 log::orphan_reason why, timestamp_ms now);
-  void settle_namesakes(reconciliation& out, const metadata::image& image, const std::set<uuid>& deleted,
-                        broker_id self, timestamp_ms now, uuid unique);
-  void settle_copies(reconciliation& out, const metadata::image& image, broker_id self, timestamp_ms now);
-  void bring_back_orphans(reconciliation& out, const metadata::image& image, broker_id self);
-  void find_unexpected(reconciliation& out, const metadata::image& image, timestamp_ms now);
   void find_unaccounted(const metadata::image& image, broker_id self);
 
   log::disk& disk_;

@@ -4,15 +4,16 @@
 #include <string>
 #include <vector>
 
+#include "file_repairs.hpp"
 #include "jackdaw/base/ids.hpp"
 #include "jackdaw/log/disk.hpp"
 
 namespace jackdaw::log {
 
-// Finishes swaps that can't be undone any more: a segment whose .log file ends in ".swap" was whole and on the disk
-// before it got that name. The files of other compactions are removed. True if a name in the directory has changed.
-// errc::corrupt when such a segment is damaged and the segments that it replaces are gone.
-result<bool> settle_swaps(disk& d, const std::string& directory, const std::vector<directory_entry>& entries);
+// Plans to finish the swaps that cannot be undone any more: a segment whose .log file ends in ".swap" was complete and
+// synced before it got that name. The files of other compactions are to be removed. It only reads.
+// errc::corrupt when such a segment is corrupt and the segments that it replaces are gone.
+result<void> plan_swap_recovery(planned_directory& files);
 
 // Removes segments that a compaction has merged into an earlier one, from the disk and from `bases`, and returns their
 // base offsets. A second copy of the directory over a first one leaves them.

@@ -59,7 +59,7 @@ result<void> replace_deleted_segments(partition_log& log, timestamp_ms now, std:
   for (segment& one : closed) {
     is_oldest = is_oldest && (one.size_bytes() == 0 || is_deleted(one));
     if (!is_deleted(one)) continue;
-    // See restore_lost_segments() in log_survey.cpp.
+    // See plan_lost_segments() in log_survey.cpp.
     if (is_oldest) static_cast<void>(d.remove(segment_path(directory, one.base(), ".index")));
     const auto created = d.open(segment_path(directory, one.base(), ".log"), open_mode::create);
     if (!created) return created.error();
