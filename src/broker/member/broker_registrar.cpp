@@ -30,15 +30,26 @@ broker_answer to_answer(const controller::verdict& verdict, const result<void>& 
   return a;
 }
 
-bool has_supported_release(const controller::registration& registration) {
-  metadata::broker_registered broker;
-  broker.features = registration.features;
-  return !is_outdated_registration(broker);
-}
-
 broker_answer unsupported_release_response() {
   return {protocol::error_code::unsupported_version,
           "Unsupported release: this broker runs " + std::string(unsupported_release_reason)};
+}
+
+std::optional<broker_answer> release_rejection(release_prober& prober, const registration_request& request) {
+  const auto& registration = request.registration;
+  metadata::broker_registered broker;
+  broker.id = registration.id;
+  broker.incarnation = registration.incarnation;
+  broker.endpoints = registration.endpoints;
+  broker.node_listener = registration.node_listener;
+  broker.features = registration.features;
+  if (is_outdated_registration(broker)) return unsupported_release_response();
+  const auto probe = prober.on_registration(broker);
+  if (probe == probe_result::outdated) return unsupported_release_response();
+  // A broker retries this error without logging it, but it sends an update of its registration only once.
+  if (probe == probe_result::pending && !request.is_complement)
+    return broker_answer{protocol::error_code::not_controller, "the controller is checking this broker's release"};
+  return std::nullopt;
 }
 
 }  // namespace
@@ -49,7 +60,7 @@ void broker_registrar::submit(decide_function decide, unique_function<void(resul
 }
 
 void broker_registrar::on(const registration_request& request, answer_function done) {
-  if (!has_supported_release(request.registration)) return done(unsupported_release_response());
+  if (const auto rejection = release_rejection(quorum_.prober(), request)) return done(*rejection);
   liveness_.mark_alive(request.registration.id);
   auto decided = std::make_shared<controller::registered>();
   submit(

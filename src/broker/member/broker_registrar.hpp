@@ -17,7 +17,7 @@ class broker_registrar {
   using answer_function = unique_function<void(const broker_answer&)>;
 
   // All arguments outlive the requests.
-  broker_registrar(shard_context& control_shard, const quorum& q, cluster_state& state, peer_liveness& liveness,
+  broker_registrar(shard_context& control_shard, quorum& q, cluster_state& state, peer_liveness& liveness,
                    const roles_ptr& roles, const std::vector<metadata::record>& first_users)
       : shard_(control_shard),
         quorum_(q),
@@ -37,7 +37,7 @@ class broker_registrar {
   void respond_when_moved(broker_id id, const broker_answer& begun, answer_function done);
 
   shard_context& shard_;
-  const quorum& quorum_;
+  quorum& quorum_;
   cluster_state& state_;
   peer_liveness& liveness_;
   const roles_ptr& roles_;

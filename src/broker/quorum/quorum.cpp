@@ -156,7 +156,9 @@ void quorum::on_message(const peer_address& from, const peer_origin& origin, byt
                         const metadata::image& committed) {
   if (!raft_) return;
   const auto* registration = committed.find_broker(from.id);
-  const release_check::sender process{from.id, from.incarnation, origin.protocol_number, registration};
+  release_check::sender process{from.id, from.incarnation, origin.protocol_number, registration};
+  // A forwarded message has the number of the forwarding node.
+  if (origin.protocol_number == 0 && origin.accepts_replies) process.probe = prober_.on_message(from, registration);
   if (message.empty()) {
     // Brokers exchange only keepalives, so an old one is logged here. Its address is still needed.
     static_cast<void>(accepts_release(from, process, nullptr));

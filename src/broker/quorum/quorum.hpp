@@ -24,6 +24,7 @@
 #include "raft_log.hpp"
 #include "raft_snapshot.hpp"
 #include "release_check.hpp"
+#include "release_prober.hpp"
 #include "snapshot_transfer.hpp"
 
 namespace jackdaw::broker {
@@ -93,6 +94,7 @@ class quorum {
   // Whether a second process with this id is being turned away.
   bool has_double(broker_id id) const { return claims_.has_double(id, shard_.now.steady); }
   const release_check& releases() const noexcept { return releases_; }
+  release_prober& prober() noexcept { return prober_; }
 
   // As in raft_node; only while the log is open.
   time_point mark_time() noexcept { return raft_->mark_time(shard_.now.steady); }
@@ -201,6 +203,7 @@ class quorum {
   say_once unreadable_messages_;
   node_claims claims_;
   release_check releases_;
+  release_prober prober_{shard_, peers_};
   bool knows_id_is_taken_ = false;
   missing_votes missing_;
   std::size_t next_server_ = 0;  // of controller.quorum.bootstrap.servers

@@ -26,6 +26,7 @@ bool quorum::accepts_release(const peer_address& from, const release_check::send
   const bool was_rejected = releases_.is_rejected(from.id, from.incarnation);
   const auto verdict = releases_.check(sender, m, raft_->term());
   if (verdict == release_check::verdict::accept) return true;
+  if (verdict == release_check::verdict::await_probe) return false;
   if (!was_rejected) {
     shard_.log(log_level::error, fmt::format("Unsupported release: rejected node {} at {}:{}, because it runs {}",
                                              from.id.value(), from.host, from.port, unsupported_release_reason));

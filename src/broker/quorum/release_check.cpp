@@ -12,10 +12,10 @@ const Body* body_of(const raft::message* m) {
   return m == nullptr ? nullptr : std::get_if<Body>(&m->body);
 }
 
-// Releases up to 0.5.0 send no number, so the older ones are recognized by what they omit, and get -1. That misses
-// 0.4.0 and a dedicated controller of 0.3.0, which send the same as 0.5.0.
+// Releases up to 0.5.0 send no number, so the older ones are recognized by a probe or by what they omit, and get -1.
 std::int16_t protocol_number_of(const release_check::sender& from, const raft::message* m) {
   if (from.protocol_number != 0) return from.protocol_number;
+  if (from.probe == probe_result::outdated) return -1;
   const auto* broker = from.registration;
   if (broker != nullptr && broker->incarnation == from.incarnation && is_outdated_registration(*broker)) return -1;
   if (body_of<raft::append_request>(m) != nullptr && !m->leader_time) return -1;
@@ -33,6 +33,7 @@ release_check::verdict release_check::check(const sender& from, const raft::mess
   const auto* request = body_of<raft::append_request>(m);
   if (!is_rejected(from.id, from.incarnation)) {
     if (protocol_number_of(from, m) >= oldest_protocol_number) {
+      if (from.probe == probe_result::pending && !has_supported_peer_) return verdict::await_probe;
       // Other messages may not show the release.
       if (request != nullptr || body_of<raft::append_response>(m) != nullptr) has_supported_peer_ = true;
       return verdict::accept;

@@ -16,16 +16,21 @@ inline constexpr std::int16_t own_protocol_number = 1;
 inline constexpr std::int16_t oldest_protocol_number = 0;
 
 inline constexpr std::string_view unsupported_release_reason =
-    "a release before 0.5.0. A rolling upgrade requires 0.5.0 on every node: upgrade one release at a time, or stop "
+    "release 0.4.0 or earlier. A rolling upgrade requires 0.5.0 on every node: upgrade one release at a time, or stop "
     "all nodes and then upgrade them";
 
 // Whether the registration is from release 0.3.0 or earlier.
 bool is_outdated_registration(const metadata::broker_registered& broker);
 
+// What the probes (release_probes.hpp) have shown about a process. A failed probe shows nothing.
+enum class probe_result : std::uint8_t { unknown, pending, supported, outdated };
+
 class release_check {
  public:
   enum class verdict : std::uint8_t {
     accept,
+    // Drop the message, which Raft repeats. This node has just started, and must not join an old cluster.
+    await_probe,
     reject,
     // The sender leads a working quorum, and this node has had no supported peer since it started. This node must exit.
     unsupported_cluster,
@@ -36,6 +41,7 @@ class release_check {
     uuid incarnation;
     std::int16_t protocol_number = 0;
     const metadata::broker_registered* registration = nullptr;  // of its ID, possibly from another process
+    probe_result probe = probe_result::unknown;
   };
 
   // `m` is null for a keepalive. `own_term` is this node's current term.

@@ -2,11 +2,12 @@
 
 #include <algorithm>
 
+#include "entry/shard_state.hpp"
 #include "jackdaw/protocol/frames.hpp"
 #include "jackdaw/protocol/messages/api_versions.hpp"
 #include "jackdaw/protocol/messages/peer_message.hpp"
 #include "jackdaw/protocol/software_name.hpp"
-#include "jackdaw/raft/wire.hpp"
+#include "old_releases.hpp"
 
 namespace jackdaw::testing {
 
@@ -102,20 +103,6 @@ std::vector<std::byte> as_later_version(bytes_view frame) {
   return protocol::encode_sized(*m, 0);
 }
 
-// `frame` and the result have no size.
-std::shared_ptr<buffer> as_old_release(std::shared_ptr<buffer> frame) {
-  auto outer = protocol::decode_message<protocol::peer_message>(frame->view(), 0);
-  if (!outer) return frame;
-  outer->protocol_number = 0;
-  if (outer->payload.empty()) return test_cluster::copy_of(protocol::encode_message(*outer, 0));
-  auto message = raft::decode_message(outer->payload);
-  message->leader_time.reset();
-  if (auto* response = std::get_if<raft::append_response>(&message->body)) response->copy = raft::copy_state::unknown;
-  const auto payload = raft::encode(*message);
-  outer->payload = payload;
-  return test_cluster::copy_of(protocol::encode_message(*outer, 0));
-}
-
 // A node's first request on a connection, by which its peer tells it from a client.
 std::shared_ptr<buffer> peer_introduction() {
   protocol::api_versions_request request;
@@ -140,7 +127,7 @@ void test_cluster::send_request(endpoint_of_peer from, broker::peer_address to, 
   EXPECT_EQ(to.host, expected);
   // Who greets a node that doesn't vote knows only where it listens as a broker.
   if (lane != broker::peer_lane::quorum || to.port != 9092) {
-    EXPECT_EQ(to.port, broker::is_for_brokers(lane) ? 9092 : 9093);
+    EXPECT_EQ(to.port, broker::is_for_brokers(lane) && to.listener != broker::peer_listener::controllers ? 9092 : 9093);
   }
   auto bytes = copy_of(bytes_view(frame).subspan(4));
   if (deaf_.contains({from.node, from.shard, to.id, lane})) return;
@@ -154,8 +141,13 @@ void test_cluster::send(packet p) {
   if (is_cut(p.from.node, p.to)) return;
   const auto& sender = node_of(p.is_answer ? p.to : p.from.node);
   const auto& receiver = node_of(p.is_answer ? p.from.node : p.to);
-  if (sender.is_old_release && !receiver.is_old_release && p.lane == broker::peer_lane::quorum && p.call == 0)
-    p.bytes = as_old_release(std::move(p.bytes));
+  if (!sender.old_release.empty() && receiver.old_release.empty()) {
+    const bool is_probe = p.lane == broker::peer_lane::console || p.lane == broker::peer_lane::console_fetch;
+    if (p.lane == broker::peer_lane::quorum && p.call == 0)
+      p.bytes = copy_of(old_quorum_message(sender.old_release, p.bytes->view()));
+    if (is_probe && p.is_answer && sender.old_release == "0.4.0")
+      p.bytes = copy_of(probe_response_of_0_4_0(p.lane, p.bytes->view()));
+  }
   const auto delay = std::chrono::microseconds(100 + random_.below(random_.one_in(20) ? 20'000 : 1'000));
   // In order within a lane, as over one connection.
   auto& last = last_due_[{p.from.node, p.from.shard, p.to, p.lane, p.is_answer}];

@@ -45,8 +45,8 @@ class test_cluster {
   void set(broker_id id, std::vector<std::string> settings) { node_of(id).own_settings = std::move(settings); }
   // What it says to the others has parts that only a later version knows.
   void speak_later_version(broker_id id) { node_of(id).is_later_version = true; }
-  // Its Raft messages to upgraded nodes look like those of release 0.2.0.
-  void set_old_release(broker_id id, bool is_old) { node_of(id).is_old_release = is_old; }
+  // To upgraded nodes it looks like "0.2.0", "0.4.0" or "0.5.0" (old_releases.hpp). Empty: it is upgraded.
+  void set_old_release(broker_id id, std::string release) { node_of(id).old_release = std::move(release); }
 
   void start(broker_id id);
   // As SIGKILL; its peers notice when `noticed`.
@@ -286,7 +286,7 @@ class test_cluster {
     int syncs_to_hang = 0;
     bool is_known_down = false;  // its peers have noticed
     bool is_later_version = false;
-    bool is_old_release = false;
+    std::string old_release;
   };
 
   struct endpoint_of_peer {

@@ -21,11 +21,31 @@ class unsupported_release : public forwarding {
   bool is_fenced(broker_id id) {
     return leader() && cluster.state(*leader()).metadata->committed()->find_broker(id)->fenced;
   }
+  void restart_as(broker_id id, std::string release) {
+    cluster.kill(id, crash_kind::process);
+    cluster.set_old_release(id, std::move(release));
+    cluster.run_for(std::chrono::seconds(1));
+    cluster.start(id);
+  }
+  void expect_exit_in_cluster_of(const std::string& release) {
+    for (const auto id : cluster.ids()) cluster.set_old_release(id, release);
+    restart_as(far, "");
+    std::vector<std::string> failures;
+    ASSERT_TRUE(cluster.run_until([&] {
+      failures = cluster.take_failures(far);
+      return !failures.empty();
+    }));
+    EXPECT_TRUE(names_the_fix(failures.front())) << failures.front();
+    EXPECT_FALSE(cluster.is_ready(far));
+
+    restart_as(far, release);
+    EXPECT_TRUE(cluster.run_until([this] { return cluster.is_ready(far); }));
+  }
 };
 
 TEST_F(unsupported_release, follower_is_fenced_until_it_is_upgraded) {
   const auto controller_id = *leader();
-  cluster.set_old_release(far, true);
+  cluster.set_old_release(far, "0.2.0");
   ASSERT_TRUE(cluster.run_until([this] { return is_fenced(far); }));
   EXPECT_FALSE(cluster.run_until([this] { return !is_fenced(far); }, std::chrono::seconds(5)));
   EXPECT_EQ(logged_rejections(controller_id), 1);
@@ -41,7 +61,7 @@ TEST_F(unsupported_release, follower_is_fenced_until_it_is_upgraded) {
   EXPECT_TRUE(response->is_fenced);
 
   cluster.kill(far, crash_kind::process);
-  cluster.set_old_release(far, false);
+  cluster.set_old_release(far, "");
   cluster.start(far);
   ASSERT_TRUE(cluster.run_until([this] { return cluster.is_ready(far); }));
   EXPECT_FALSE(is_fenced(far));
@@ -49,7 +69,7 @@ TEST_F(unsupported_release, follower_is_fenced_until_it_is_upgraded) {
 
 TEST_F(unsupported_release, leader_is_replaced_and_stops_no_running_node) {
   const auto old_leader = *leader();
-  cluster.set_old_release(old_leader, true);
+  cluster.set_old_release(old_leader, "0.2.0");
   ASSERT_TRUE(cluster.run_until([&] { return leader() && leader() != old_leader; }));
   for (const auto id : {far, near}) {
     EXPECT_EQ(logged_rejections(id), 1);
@@ -57,24 +77,31 @@ TEST_F(unsupported_release, leader_is_replaced_and_stops_no_running_node) {
   }
 }
 
-TEST_F(unsupported_release, node_exits_in_an_old_cluster_and_can_be_rolled_back) {
-  cluster.kill(far, crash_kind::process);
-  for (const auto id : cluster.ids()) cluster.set_old_release(id, id != far);
-  cluster.run_for(std::chrono::seconds(1));
-  cluster.start(far);
-  std::vector<std::string> failures;
-  ASSERT_TRUE(cluster.run_until([&] {
-    failures = cluster.take_failures(far);
-    return !failures.empty();
-  }));
-  EXPECT_TRUE(names_the_fix(failures.front())) << failures.front();
-  EXPECT_FALSE(cluster.is_ready(far));
+TEST_F(unsupported_release, node_exits_in_a_0_2_0_cluster_and_can_be_rolled_back) {
+  expect_exit_in_cluster_of("0.2.0");
+}
 
-  cluster.kill(far, crash_kind::process);
-  cluster.set_old_release(far, true);
-  cluster.run_for(std::chrono::seconds(1));
-  cluster.start(far);
-  EXPECT_TRUE(cluster.run_until([this] { return cluster.is_ready(far); }));
+TEST_F(unsupported_release, node_exits_in_a_0_4_0_cluster_and_can_be_rolled_back) {
+  expect_exit_in_cluster_of("0.4.0");
+}
+
+TEST_F(unsupported_release, node_of_0_4_0_cannot_register_and_logs_the_fix) {
+  restart_as(far, "0.4.0");
+  EXPECT_FALSE(cluster.run_until([this] { return cluster.is_ready(far); }, std::chrono::seconds(15)));
+  EXPECT_EQ(logged_rejections(far), 1);
+  EXPECT_EQ(logged_rejections(*leader()), 1);
+  for (const auto id : {*leader(), near}) EXPECT_TRUE(cluster.take_failures(id).empty());
+}
+
+TEST_F(unsupported_release, rollback_to_0_5_0_and_rolling_upgrade_reject_no_node) {
+  for (const auto* release : {"0.5.0", ""}) {
+    for (const auto id : cluster.ids()) {
+      restart_as(id, release);
+      ASSERT_TRUE(cluster.run_until([&] { return cluster.is_ready(id); }));
+      cluster.run_for(std::chrono::seconds(6));
+      for (const auto node : cluster.ids()) EXPECT_EQ(logged_rejections(node), 0);
+    }
+  }
 }
 
 TEST_F(unsupported_release, registration_is_rejected_with_the_fix) {
@@ -110,6 +137,20 @@ TEST(release_check, an_outdated_registration_rejects_only_its_own_process) {
   broker::release_check releases;
   EXPECT_EQ(releases.check({stored.id, stored.incarnation, 0, &stored}, nullptr, raft_term{5}), reject);
   EXPECT_EQ(releases.check({stored.id, uuid{2, 2}, 0, &stored}, nullptr, raft_term{5}), accept);
+}
+
+TEST(release_check, only_a_node_without_a_supported_peer_awaits_a_probe) {
+  using enum broker::release_check::verdict;
+  raft::message append{broker_id{1}, broker_id{2}, raft_term{5}, raft::append_request{}};
+  append.leader_time = time_point{};
+  broker::release_check releases;
+  const auto check = [&](broker::probe_result probe) {
+    return releases.check({append.from, uuid{1, 1}, 0, nullptr, probe}, &append, append.term);
+  };
+  EXPECT_EQ(check(broker::probe_result::pending), await_probe);
+  EXPECT_EQ(check(broker::probe_result::unknown), accept);
+  EXPECT_EQ(check(broker::probe_result::pending), accept);
+  EXPECT_EQ(check(broker::probe_result::outdated), reject);
 }
 
 TEST(release_check, old_leader_stops_a_starting_node_only_after_a_commit_in_its_term) {
