@@ -37,7 +37,8 @@ string(CONFIGURE [[
 ]] code @ONLY)
 install(CODE "${code}" COMPONENT programs)
 
-install(FILES config/server.properties config/jackdaw.service DESTINATION ${CMAKE_INSTALL_DATADIR}/jackdaw COMPONENT samples)
+install(FILES config/server.properties config/jackdaw.service config/manifest.schema.json
+        DESTINATION ${CMAKE_INSTALL_DATADIR}/jackdaw COMPONENT samples)
 install(DIRECTORY config/monitoring DESTINATION ${CMAKE_INSTALL_DATADIR}/jackdaw COMPONENT samples PATTERN "*_test.yml" EXCLUDE)
 
 string(CONFIGURE [[

@@ -34,10 +34,12 @@ struct subject_spec {
   bool has_schema_of(const subject_spec& other) const;
 };
 
+using mechanisms_by_user = std::map<std::string, std::set<metadata::scram_mechanism>>;
+
 struct cluster_resources {
   config_map cluster_configs;
   std::map<std::string, topic_spec> topics;
-  std::map<std::string, std::set<metadata::scram_mechanism>> users;
+  mechanisms_by_user users;  // no mechanisms: not managed
   std::set<metadata::acl> acls;
   std::map<quota_target, quota_limits> quotas;
   std::map<std::string, subject_spec> subjects;
@@ -49,15 +51,17 @@ struct password_source {
   std::string name;  // of the environment variable, or the path
 };
 
+using prefix_set = std::set<std::string, std::less<>>;
+
 struct manifest {
   cluster_resources resources;
   std::set<manifest_section> sections;  // only these are read from the cluster and pruned
-  std::set<std::string> prefixes;
+  std::map<manifest_section, prefix_set> prefixes;
   std::map<std::string, password_source> passwords;  // by user
   std::map<std::string, std::string> locations;      // from a label such as "topic orders" to "FILE:LINE"
 
   bool has(manifest_section section) const { return sections.contains(section); }
-  bool claims(std::string_view name) const;
+  bool claims(manifest_section section, std::string_view name) const;
   // "FILE:LINE: LABEL: TEXT"
   std::string error_at(const std::string& label, std::string_view text) const;
 };
@@ -76,8 +80,12 @@ printed_manifest print_manifest(const cluster_resources& resources, const std::s
 
 // Whether the name is that of an internal topic, or follows a convention of Kafka Streams, Connect or MirrorMaker.
 bool is_reserved_topic(std::string_view name);
+// Whether the subject belongs to such a topic.
+bool is_reserved_subject(std::string_view subject);
 // Whether reassignments set and remove this config while they run.
 bool is_throttle_config(std::string_view name);
+// "acl allow User:alice READ on topic orders"
+std::string acl_label(const metadata::acl& entry);
 // "quota user=alice client-id=(default)"
 std::string quota_label(const quota_target& target);
 std::string_view scram_mechanism_text(metadata::scram_mechanism mechanism);

@@ -9,7 +9,7 @@ namespace jackdaw::admin {
 // Reads the manifest's sections: in each, at least the resources that it declares or claims.
 cluster_snapshot read_cluster_snapshot(net::client& client, registry_client* registry, const manifest& desired);
 
-// Lets the cluster validate the changes without applying them, and adds to the plan's errors and notes.
+// Lets the cluster validate the changes without applying them, and adds to the plan's errors and blockers.
 void validate_plan(net::client& client, registry_client* registry, const manifest& desired, manifest_plan& plan);
 
 // `passwords` has an entry for each of plan.passwords. Throws the first failure; a new plan has the remaining changes.

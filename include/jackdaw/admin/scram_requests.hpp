@@ -36,6 +36,12 @@ void change_credentials(net::client& client, const std::string& user, const std:
 
 // The following operations fail for a user whose password is in a node's configuration, where it would remain valid.
 
+struct user_credential_change {
+  std::string user;
+  credential_change change;
+};
+// In one request, in which each user can appear only once.
+void change_sole_passwords(net::client& client, const std::vector<user_credential_change>& changes);
 // Fails if the user exists, instead of replacing a password that is in use.
 void create_scram_user(net::client& client, const std::string& user, const credential_change& credential);
 // Applies to all mechanisms of an existing user, so that the old password stops working.

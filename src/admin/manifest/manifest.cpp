@@ -1,6 +1,11 @@
 #include "jackdaw/admin/manifest.hpp"
 
+#include <fmt/format.h>
+
 #include <algorithm>
+
+#include "jackdaw/base/streams_topics.hpp"
+#include "jackdaw/base/text.hpp"
 
 namespace jackdaw::admin {
 
@@ -12,8 +17,13 @@ bool subject_spec::has_schema_of(const subject_spec& other) const {
          std::ranges::equal(candidate.references, other.candidate.references, is_same);
 }
 
-bool manifest::claims(std::string_view name) const {
-  return std::ranges::any_of(prefixes, [name](const std::string& prefix) { return name.starts_with(prefix); });
+bool manifest::claims(manifest_section section, std::string_view name) const {
+  const auto claimed = prefixes.find(section);
+  if (claimed == prefixes.end()) return false;
+  for (std::size_t length = 0; length <= name.size(); ++length) {
+    if (claimed->second.contains(name.substr(0, length))) return true;
+  }
+  return false;
 }
 
 std::string manifest::error_at(const std::string& label, std::string_view text) const {
@@ -29,17 +39,30 @@ bool is_reserved_topic(std::string_view name) {
     return std::ranges::any_of(suffixes, [name](std::string_view suffix) { return name.ends_with(suffix); });
   };
   if (name == "_schemas" || starts({"__", "_confluent", "mm2-"})) return true;
-  if (ends({"-changelog", "-repartition", "-subscription-registration-topic", "-subscription-response-topic",
-            ".checkpoints.internal"}))
-    return true;
+  if (is_streams_internal_topic(name) || name.ends_with(".checkpoints.internal")) return true;
   const bool names_connect = name.find("connect-") != std::string_view::npos ||
                              name.find("connect_") != std::string_view::npos ||
                              name.find("connect.") != std::string_view::npos;
   return names_connect && ends({"config", "configs", "offset", "offsets", "status", "statuses"});
 }
 
+bool is_reserved_subject(std::string_view subject) {
+  // A foreign-key join also registers subjects such as TOPIC-fk--key.
+  for (auto end = subject.find('-'); end != std::string_view::npos; end = subject.find('-', end + 1)) {
+    if (is_repartition_topic(subject.substr(0, end))) return true;
+  }
+  return is_reserved_topic(subject.substr(0, subject.rfind('-')));
+}
+
 bool is_throttle_config(std::string_view name) {
   return name.starts_with("leader.replication.throttled.") || name.starts_with("follower.replication.throttled.");
+}
+
+std::string acl_label(const metadata::acl& entry) {
+  return fmt::format("acl {} {} {} on {}{} {}{}", to_lower(security::word_of(entry.permission)), entry.principal,
+                     security::word_of(entry.operation), to_lower(security::word_of(entry.type)),
+                     entry.pattern == metadata::pattern_type::prefixed ? " prefix" : "", entry.name,
+                     entry.host == metadata::any_name ? "" : " from " + entry.host);
 }
 
 std::string quota_label(const quota_target& target) {

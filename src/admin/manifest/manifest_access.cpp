@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "jackdaw/base/text.hpp"
+#include "jackdaw/admin/name_checks.hpp"
 #include "manifest_planner.hpp"
 
 namespace jackdaw::admin {
@@ -27,39 +27,65 @@ bool may_revoke_credentials(manifest_comparison& c, const std::string& user, boo
   return why.empty();
 }
 
-void compare_user(manifest_comparison& c, const std::string& name, const scram_mechanism_set& wanted,
+// Apache Kafka does not report super.users, and a cluster without an authorizer has none.
+void add_credential_risk(const manifest_comparison& c, diff_entry& entry, std::string risk) {
+  if (!c.cluster.access || c.cluster.access->policy.super_users.empty())
+    risk += " The cluster reports no super users, so check that brokers do not authenticate as this user.";
+  entry.risks.push_back(std::move(risk));
+}
+
+void compare_user(manifest_comparison& c, const std::string& name, scram_mechanism_set wanted,
                   const scram_mechanism_set& current) {
   diff_entry entry{current.empty() ? diff_action::add : diff_action::change, "user " + name};
+  if (current.empty()) c.check_names(entry.label, [&] { check_user_name(name); });
+  if (wanted.empty()) wanted = current.empty() ? scram_mechanism_set{metadata::scram_mechanism::sha_512} : current;
   const bool has_password = c.desired.passwords.contains(name);
   const bool sets_password = !std::ranges::includes(current, wanted) || (c.options.update_passwords && has_password);
-  const bool has_surplus = !std::ranges::includes(wanted, current) && c.prunes();
+  const bool has_surplus =
+      !std::ranges::includes(wanted, current) &&
+      c.prunes_value(c.desired.claims(manifest_section::users, name), entry.label, "a SCRAM mechanism");
   if ((!sets_password && !has_surplus) || (!current.empty() && !may_revoke_credentials(c, name, has_surplus))) return;
+  // A user has one password, so a mechanism that remains gets it too.
+  if (!has_surplus) wanted.insert(current.begin(), current.end());
   if (sets_password) {
     if (!has_password) return c.reject(entry.label, "a new credential requires passwordEnv or passwordFile");
     c.plan.passwords[name] = wanted;
-    for (const auto mechanism : wanted)
-      entry.details.push_back(fmt::format("{}: set the password", scram_mechanism_text(mechanism)));
+    for (const auto mechanism : wanted) {
+      entry.details.push_back(fmt::format("{}: {} the password", scram_mechanism_text(mechanism),
+                                          current.contains(mechanism) ? "replace" : "set"));
+    }
+    if (!current.empty()) add_credential_risk(c, entry, "Clients with another password can no longer authenticate.");
   }
   for (const auto mechanism : current) {
-    if (!has_surplus || wanted.contains(mechanism)) continue;
-    c.plan.deleted_credentials.emplace_back(name, mechanism);
+    if (wanted.contains(mechanism)) continue;
+    c.plan.deleted_credentials[name].insert(mechanism);
     entry.details.push_back(fmt::format("{}: delete the credential", scram_mechanism_text(mechanism)));
-    entry.risks.emplace_back("Clients that use this mechanism can no longer authenticate.");
+    add_credential_risk(c, entry, "Clients that use this mechanism can no longer authenticate.");
   }
   c.add(std::move(entry));
 }
 
-std::string manifest_acl_label(const metadata::acl& entry) {
-  return fmt::format("acl {} {} {} on {}{} {}{}", to_lower(security::word_of(entry.permission)), entry.principal,
-                     security::word_of(entry.operation), to_lower(security::word_of(entry.type)),
-                     entry.pattern == metadata::pattern_type::prefixed ? " prefix" : "", entry.name,
-                     entry.host == metadata::any_name ? "" : " from " + entry.host);
+bool is_deny_acl(const metadata::acl& entry) { return entry.permission == metadata::acl_permission::deny; }
+
+diff_entry acl_diff_entry(diff_action action, const metadata::acl& entry) {
+  diff_entry diff{action, acl_label(entry)};
+  const bool grants_access = is_deny_acl(entry) == (action == diff_action::remove);
+  if (grants_access && is_deny_acl(entry))
+    diff.risks.emplace_back("Without this DENY ACL, ALLOW ACLs can grant the access.");
+  const bool covers_brokers =
+      entry.type == metadata::resource_type::cluster &&
+      (entry.operation == metadata::acl_operation::cluster_action || entry.operation == metadata::acl_operation::all);
+  if (!grants_access && covers_brokers)
+    diff.risks.emplace_back(
+        "A broker with this principal loses CLUSTER_ACTION and stops replicating, unless it is a super user.");
+  return diff;
 }
 
 // An ACL belongs to the owner of its resource. The cluster and wildcards have no owner, so the principal decides.
 bool claims_acl(const manifest& desired, const metadata::acl& entry) {
   const bool is_shared = entry.type == metadata::resource_type::cluster || entry.name == metadata::any_name;
-  return desired.claims(is_shared ? std::string_view(entry.principal).substr(entry.principal.find(':') + 1)
+  return desired.claims(manifest_section::acls,
+                        is_shared ? std::string_view(entry.principal).substr(entry.principal.find(':') + 1)
                                   : std::string_view(entry.name));
 }
 
@@ -109,7 +135,7 @@ void add_acl_risks(manifest_comparison& c, access_rules rules) {
   if (!rules.policy.is_open_without_acls && (!c.options.caller || rules.policy.is_super(*c.options.caller))) return;
   const auto principal = c.options.caller.value_or("");
   const security::asker caller{principal, "", {}};
-  auto& risks = c.plan.diff.back().risks;
+  auto& risks = c.plan.acl_risks;
   if (!c.plan.new_acls.empty()) {
     for (auto& risk : acl_change_warnings(rules, caller, c.plan.new_acls, false)) risks.push_back(std::move(risk));
   }
@@ -121,14 +147,20 @@ void add_acl_risks(manifest_comparison& c, access_rules rules) {
 // A quota belongs to the owner of its user, or else of its client ID or address. Only "" claims a default.
 bool claims_quota(const manifest& desired, const quota_target& target) {
   for (const auto* type : {"user", "client-id", "ip"}) {
-    if (const auto part = target.find(type); part != target.end() && part->second) return desired.claims(*part->second);
+    if (const auto part = target.find(type); part != target.end() && part->second)
+      return desired.claims(manifest_section::quotas, *part->second);
   }
-  return desired.claims("");
+  return desired.claims(manifest_section::quotas, "");
 }
 
 void compare_quota(manifest_comparison& c, diff_action action, const quota_target& target, const quota_limits& wanted,
                    const quota_limits& current) {
   diff_entry entry{action, quota_label(target)};
+  const auto name_of_type = [&target](const char* type) {
+    return target.contains(type) ? target.at(type).value_or("") : "";
+  };
+  if (action == diff_action::add)
+    c.check_names(entry.label, [&] { check_quota_names(name_of_type("user"), name_of_type("client-id")); });
   for (const auto& [key, value] : wanted) {
     const auto before = current.find(key);
     if (before != current.end() && before->second == value) continue;
@@ -137,7 +169,7 @@ void compare_quota(manifest_comparison& c, diff_action action, const quota_targe
                                                     : fmt::format("{}: {} -> {}", key, before->second, value));
   }
   for (const auto& [key, value] : current) {
-    if (wanted.contains(key) || !c.prunes()) continue;
+    if (wanted.contains(key) || !c.prunes_value(claims_quota(c.desired, target), entry.label, key)) continue;
     c.plan.quotas[target][key] = std::nullopt;
     entry.details.push_back(fmt::format("{}: {} -> (none)", key, value));
   }
@@ -153,10 +185,12 @@ void compare_users(manifest_comparison& c) {
     compare_user(c, name, wanted, current == existing.end() ? scram_mechanism_set() : current->second);
   }
   for (const auto& [name, mechanisms] : existing) {
-    if (c.desired.resources.users.contains(name) || !c.desired.claims(name)) continue;
+    if (c.desired.resources.users.contains(name) || !c.desired.claims(manifest_section::users, name)) continue;
     if (!may_revoke_credentials(c, name, true) || !c.prunes()) continue;
-    c.plan.deleted_users.push_back(name);
-    c.add({diff_action::remove, "user " + name, {}, {"The user's clients can no longer authenticate."}});
+    c.plan.deleted_users[name] = mechanisms;
+    diff_entry entry{diff_action::remove, "user " + name};
+    add_credential_risk(c, entry, "The user's clients can no longer authenticate.");
+    c.add(std::move(entry));
   }
 }
 
@@ -166,23 +200,28 @@ void compare_acls(manifest_comparison& c) {
     if (!wanted.empty()) c.reject("acls", "the cluster has no authorizer; set authorizer.class.name on every node");
     return;
   }
-  std::set<std::string> invalid_hosts;
   for (const auto& entry : wanted) {
     if (c.cluster.resources.acls.contains(entry)) continue;
-    // Kafka accepts any host, so an exported manifest can contain an invalid one.
-    if (!security::is_host(entry.host) && invalid_hosts.insert(entry.host).second)
-      c.reject("acl host " + entry.host, "expected an IP address or a CIDR range such as 10.0.0.0/8");
+    auto diff = acl_diff_entry(diff_action::add, entry);
+    c.check_names(diff.label, [&entry] {
+      check_acl_names(entry.principal, entry.name);
+      check_acl_host(entry.host);
+    });
     c.plan.new_acls.push_back(entry);
-    c.add({diff_action::add, manifest_acl_label(entry)});
+    c.add(std::move(diff));
   }
   for (const auto& entry : c.cluster.resources.acls) {
     if (wanted.contains(entry) || !claims_acl(c.desired, entry) || !c.prunes()) continue;
     c.plan.deleted_acls.push_back(entry);
-    c.add({diff_action::remove, manifest_acl_label(entry)});
+    c.add(acl_diff_entry(diff_action::remove, entry));
   }
-  if (!c.cluster.access->policy.is_enforced || (c.plan.new_acls.empty() && c.plan.deleted_acls.empty())) return;
-  check_lockout(c, *c.cluster.access);
-  add_acl_risks(c, *c.cluster.access);
+  if (c.cluster.access->policy.is_enforced && (!c.plan.new_acls.empty() || !c.plan.deleted_acls.empty())) {
+    check_lockout(c, *c.cluster.access);
+    add_acl_risks(c, *c.cluster.access);
+  }
+  // A plan that stops halfway must not grant access that both the old and the new ACLs deny.
+  std::ranges::stable_partition(c.plan.new_acls, is_deny_acl);
+  std::ranges::stable_partition(c.plan.deleted_acls, std::not_fn(is_deny_acl));
 }
 
 void compare_quotas(manifest_comparison& c) {

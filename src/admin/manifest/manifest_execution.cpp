@@ -6,13 +6,14 @@
 #include "jackdaw/admin/acl_requests.hpp"
 #include "jackdaw/admin/authorized_operations.hpp"
 #include "jackdaw/admin/manifest_requests.hpp"
-#include "jackdaw/admin/quota_requests.hpp"
 #include "jackdaw/admin/reassignment_plans.hpp"
 #include "jackdaw/admin/reassignments.hpp"
 #include "jackdaw/admin/topic_requests.hpp"
+#include "jackdaw/protocol/messages/alter_client_quotas.hpp"
 #include "jackdaw/protocol/messages/create_partitions.hpp"
 #include "jackdaw/protocol/messages/incremental_alter_configs.hpp"
 #include "manifest_batches.hpp"
+#include "manifest_schema_checks.hpp"
 
 namespace jackdaw::admin {
 namespace {
@@ -57,9 +58,8 @@ struct plan_sender {
     }
   }
 
-  void send_topic_configs() const {
-    for (const auto& batch :
-         manifest_batches(plan.topic_configs, [](const auto& topic) { return topic.second.size(); })) {
+  void send_topic_configs(const std::map<std::string, std::vector<config_change>>& topics) const {
+    for (const auto& batch : manifest_batches(topics, [](const auto& topic) { return topic.second.size(); })) {
       protocol::incremental_alter_configs_request request;
       request.validate_only = validate_only;
       for (const auto& [name, changes] : batch) {
@@ -94,21 +94,36 @@ struct plan_sender {
     }
   }
 
-  void send_quota(const quota_target& target, const std::map<std::string, std::optional<double>>& limits) const {
-    std::vector<quota_entity_part> parts;
-    for (const auto& [type, name] : target) parts.push_back({type, std::optional<std::string_view>(name)});
-    std::vector<quota_change> changes;
-    for (const auto& [key, value] : limits) changes.push_back({key, value});
-    run(quota_label(target), [&] { change_quotas(client, parts, changes, validate_only); });
+  void send_quotas() const {
+    for (const auto& batch : manifest_batches(plan.quotas)) {
+      protocol::alter_client_quotas_request request;
+      request.validate_only = validate_only;
+      for (const auto& [target, limits] : batch) {
+        auto& entry = request.entries.emplace_back();
+        for (const auto& [type, name] : target)
+          entry.entity.push_back({type, std::optional<std::string_view>(name), {}});
+        for (const auto& [key, value] : limits) entry.ops.push_back({key, value.value_or(0), !value, {}});
+      }
+      const auto response = need(client.call<protocol::alter_client_quotas_response>(request));
+      for (const auto& result : response.body.entries) {
+        if (result.error_code == protocol::error_code::none) continue;
+        quota_target target;
+        for (const auto& part : result.entity)
+          target.emplace(part.entity_type, std::optional<std::string>(part.entity_name));
+        on_rejected(quota_label(target), refused("rejected", result.error_code, result.error_message));
+      }
+    }
   }
 
   void send_all() const {
+    send_topic_configs(plan.topic_configs);
     if (!plan.cluster_configs.empty())
       run("cluster", [&] { change_configs(client, {resource_type::broker, ""}, plan.cluster_configs, validate_only); });
+    // The cluster would validate these against the old defaults.
+    if (!validate_only) send_topic_configs(plan.temporary_override_removals);
     send_new_topics();
-    send_topic_configs();
     send_partition_counts();
-    for (const auto& [target, limits] : plan.quotas) send_quota(target, limits);
+    send_quotas();
   }
 };
 
@@ -172,19 +187,49 @@ std::vector<std::vector<metadata::acl>> planned_acl_batches(std::vector<metadata
   return batches;
 }
 
+// A request can change only one credential of a user. `change_for` takes a user and a mechanism.
+template <class Change>
+void change_planned_credentials(net::client& client, const mechanisms_by_user& users, const Change& change_for) {
+  for (const auto mechanism : {metadata::scram_mechanism::sha_256, metadata::scram_mechanism::sha_512}) {
+    std::vector<user_credential_change> changes;
+    for (const auto& [user, mechanisms] : users) {
+      if (mechanisms.contains(mechanism)) changes.push_back({user, change_for(user, mechanism)});
+    }
+    for (const auto& batch : manifest_batches(changes)) change_sole_passwords(client, batch);
+  }
+}
+
+void set_planned_passwords(net::client& client, const manifest_plan& plan,
+                           const std::map<std::string, std::string>& passwords) {
+  if (plan.passwords.empty()) return;
+  std::map<std::pair<std::string, metadata::scram_mechanism>, std::int32_t> iterations;
+  for (const auto& user : list_scram_users(client)) {
+    for (const auto& credential : user.credentials)
+      iterations[{user.name, credential.mechanism}] = credential.iterations;
+  }
+  change_planned_credentials(client, plan.passwords, [&](const std::string& user, metadata::scram_mechanism mechanism) {
+    credential_change change{mechanism, passwords.at(user)};
+    if (const auto kept = iterations.find({user, mechanism}); kept != iterations.end())
+      change.iterations = kept->second;
+    return change;
+  });
+}
+
+// A deleted user never gets the new ACLs, and a new user never gets the old ones.
 void execute_access_changes(net::client& client, const manifest_plan& plan,
                             const std::map<std::string, std::string>& passwords) {
-  for (const auto& [user, mechanisms] : plan.passwords) {
-    for (const auto mechanism : mechanisms) set_scram_password(client, user, {mechanism, passwords.at(user)});
-  }
+  const auto deletion = [](const std::string&, metadata::scram_mechanism mechanism) {
+    return credential_change{mechanism};
+  };
+  change_planned_credentials(client, plan.deleted_users, deletion);
   for (const auto& batch : planned_acl_batches(plan.new_acls)) create_acls(client, batch);
   for (const auto& batch : planned_acl_batches(plan.deleted_acls)) {
     std::vector<acl_filter> filters;
     for (const auto& entry : batch) filters.push_back(filter_for(entry));
     delete_acls(client, filters);
   }
-  for (const auto& [user, mechanism] : plan.deleted_credentials) delete_scram_credential(client, user, mechanism);
-  for (const auto& user : plan.deleted_users) remove_scram_user(client, user);
+  set_planned_passwords(client, plan, passwords);
+  change_planned_credentials(client, plan.deleted_credentials, deletion);
 }
 
 // These changes have no validate-only mode.
@@ -192,7 +237,7 @@ void check_plan_permissions(net::client& client, manifest_plan& plan) {
   const auto check = [&plan](const authorized_operations& all, metadata::acl_operation needed, const char* type) {
     for (const auto& [name, operations] : all) {
       if (std::ranges::count(operations, needed) == 0)
-        plan.errors.push_back(fmt::format("the plan requires {} on {} {}", security::word_of(needed), type, name));
+        plan.blockers.push_back(fmt::format("the plan requires {} on {} {}", security::word_of(needed), type, name));
     }
   };
   if (!plan.new_acls.empty() || !plan.deleted_acls.empty() || !plan.passwords.empty() || !plan.deleted_users.empty() ||
@@ -204,55 +249,24 @@ void check_plan_permissions(net::client& client, manifest_plan& plan) {
     check(request_topic_operations(client, batch), metadata::acl_operation::remove, "topic");
 }
 
-// Whether the schema references a version that only this plan registers.
-bool has_pending_reference(registry_client& registry, const schema_candidate& candidate,
-                           const std::set<std::string>& changed_subjects) {
-  bool is_pending = false;
-  for (const auto& reference : candidate.references) {
-    const auto found =
-        attempt([&] { return fetch_version(registry, reference.subject, std::to_string(reference.version)); });
-    if (found) continue;
-    if (found.error().status != failure_kind::not_found || !changed_subjects.contains(reference.subject))
-      throw found.error();
-    is_pending = true;
-  }
-  return is_pending;
-}
-
-void validate_planned_schema(registry_client& registry, const std::string& subject, const schema_candidate& candidate,
-                             const std::set<std::string>& changed_subjects, manifest_plan& plan) {
-  if (has_pending_reference(registry, candidate, changed_subjects)) {
-    plan.notes.push_back("Subject " + subject +
-                         " is checked only when it is registered, because it references a new version.");
-    return;
-  }
-  if (candidate.references.empty()) need(schema::parse(candidate.type, candidate.schema));
-  const auto verdict = attempt([&] { return check_schema(registry, subject, "", candidate); });
-  if (!verdict && verdict.error().status != failure_kind::not_found) throw verdict.error();
-  const auto level = plan.compatibility_levels.find(subject);
-  const bool changes_level = level != plan.compatibility_levels.end();
-  if (!verdict || verdict->is_compatible || (changes_level && level->second == "NONE")) return;
-  auto why = unfit(subject, verdict->why);
-  for (const auto& reason : verdict->why.reasons) why.text += "\n- " + reason;
-  if (changes_level) why.text += "\nThe check uses the current compatibility level. Apply the new level first.";
-  throw why;
+// Whether another caller, or the same one after lifting a protection, could make the change.
+bool is_blocked_change(const failure& why) {
+  using enum protocol::error_code;
+  return why.code == cluster_authorization_failed || why.code == topic_authorization_failed ||
+         why.code == policy_violation;
 }
 
 }  // namespace
 
 void validate_plan(net::client& client, registry_client* registry, const manifest& desired, manifest_plan& plan) {
-  const plan_sender sender{client, plan, true, [&](const std::string& label, const failure& why) {
-                             plan.errors.push_back(desired.error_at(label, why.text));
-                           }};
+  const plan_sender sender{
+      client, plan, true, [&](const std::string& label, const failure& why) {
+        (is_blocked_change(why) ? plan.blockers : plan.errors).push_back(desired.error_at(label, why.text));
+      }};
   sender.send_all();
   sender.run("replicationFactor", [&] { replication_factor_moves(client, plan); });
   check_plan_permissions(client, plan);
-  std::set<std::string> changed_subjects;
-  for (const auto& entry : plan.new_schemas) {
-    sender.run("subject " + entry.first,
-               [&] { validate_planned_schema(*registry, entry.first, entry.second, changed_subjects, plan); });
-    changed_subjects.insert(entry.first);
-  }
+  if (registry != nullptr) check_planned_subjects(*registry, plan, sender.on_rejected);
 }
 
 void execute_plan(net::client& client, registry_client* registry, const manifest_plan& plan,
@@ -261,13 +275,14 @@ void execute_plan(net::client& client, registry_client* registry, const manifest
                              why.text.insert(0, label + ": ");
                              throw why;
                            }};
-  sender.send_all();
-  start_planned_reassignments(client, plan);
+  // The registry is first, because it cannot report the caller's permissions in advance.
   for (const auto& [subject, level] : plan.compatibility_levels)
     change_setting(*registry, registry_setting::level, subject, level);
   for (const auto& [subject, candidate] : plan.new_schemas) register_schema(*registry, subject, candidate);
-  // Before the ACLs, because the plan can delete the ACLs that permit these deletions.
   for (const auto& subject : plan.deleted_subjects) delete_versions(*registry, subject, "", false);
+  sender.send_all();
+  start_planned_reassignments(client, plan);
+  // Before the ACLs, because the plan can delete the ACLs that permit these deletions.
   delete_planned_topics(client, plan);
   execute_access_changes(client, plan, passwords);
 }

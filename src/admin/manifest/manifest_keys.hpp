@@ -8,6 +8,10 @@
 
 namespace jackdaw::admin {
 
+inline constexpr manifest_section all_manifest_sections[] = {manifest_section::cluster, manifest_section::topics,
+                                                             manifest_section::users,   manifest_section::acls,
+                                                             manifest_section::quotas,  manifest_section::schemas};
+
 // The cluster resource has no name, and is written as `cluster: true`.
 inline constexpr std::pair<std::string_view, metadata::resource_type> acl_resource_keys[] = {
     {"topic", metadata::resource_type::topic},

@@ -57,14 +57,29 @@ class manifest_parser {
 
   void add_document(const yaml_value& root) {
     const yaml_fields fields(root, {"prefixes", "cluster", "topics", "users", "acls", "quotas", "schemas"});
+    prefix_set prefixes;
     for (const auto& prefix : fields.items("prefixes")) {
       if (prefix.text().ends_with('*'))
         prefix.reject("a prefix has no wildcard; remove the *, or use \"\" for all names");
-      into_.prefixes.insert(prefix.text());
+      prefixes.insert(prefix.text());
     }
-    if (const auto cluster = fields.find("cluster")) add_cluster(*cluster);
+    bool has_sections = false;
+    const auto open = [&](std::string_view key, manifest_section section) {
+      const auto value = fields.find(key);
+      if (!value) return value;
+      // A failed template, or entries that are commented out, must not make --prune delete everything.
+      if (value->is_null())
+        value->reject(fmt::format("section {} has no value; remove it, or write {} to declare that it is empty", key,
+                                  section == manifest_section::cluster ? "{}" : "[]"));
+      has_sections = true;
+      file_sections_.insert(section);
+      claim(section, prefixes);
+      return value;
+    };
+    if (const auto cluster = open("cluster", manifest_section::cluster))
+      add_configs(yaml_fields(*cluster, {"configs"}), config_scope::broker, "cluster", into_.resources.cluster_configs);
     const auto add_each = [&](std::string_view key, manifest_section section, auto add) {
-      if (fields.find(key)) into_.sections.insert(section);
+      if (!open(key, section)) return;
       for (const auto& item : fields.items(key)) (this->*add)(item);
     };
     add_each("topics", manifest_section::topics, &manifest_parser::add_topic);
@@ -72,9 +87,22 @@ class manifest_parser {
     add_each("acls", manifest_section::acls, &manifest_parser::add_acl);
     add_each("quotas", manifest_section::quotas, &manifest_parser::add_quota);
     add_each("schemas", manifest_section::schemas, &manifest_parser::add_subject);
+    if (!has_sections) shared_prefixes_.merge(prefixes);
+  }
+
+  // Prefixes without sections apply to the rest of their file, or else to all files.
+  void finish() {
+    into_.sections.insert(file_sections_.begin(), file_sections_.end());
+    for (const auto section : all_manifest_sections) {
+      if (file_sections_.empty() || file_sections_.contains(section)) claim(section, shared_prefixes_);
+    }
   }
 
  private:
+  void claim(manifest_section section, const prefix_set& prefixes) {
+    if (!prefixes.empty()) into_.prefixes[section].insert(prefixes.begin(), prefixes.end());
+  }
+
   void declare(const std::string& label, const yaml_value& at) {
     const auto [first, is_new] = into_.locations.emplace(label, at.location());
     if (!is_new) at.reject(fmt::format("duplicate {}; it is also at {}", label, first->second));
@@ -93,11 +121,6 @@ class manifest_parser {
       declare(label + " config " + config.name, config.key);
       configs[config.name] = manifest_config_value(scope, config);
     }
-  }
-
-  void add_cluster(const yaml_value& entry) {
-    into_.sections.insert(manifest_section::cluster);
-    add_configs(yaml_fields(entry, {"configs"}), config_scope::broker, "cluster", into_.resources.cluster_configs);
   }
 
   void add_topic(const yaml_value& entry) {
@@ -120,7 +143,6 @@ class manifest_parser {
     const yaml_fields fields(entry, {"name", "mechanisms", "passwordEnv", "passwordFile"});
     const auto at = fields.required("name");
     const auto name = at.name();
-    if (name.starts_with("User:")) at.reject("expected a user name, not a principal; remove 'User:'");
     declare("user " + name, at);
     auto& mechanisms = into_.resources.users[name];
     for (const auto& item : fields.items("mechanisms")) {
@@ -128,7 +150,6 @@ class manifest_parser {
       if (!mechanism) item.reject("unknown mechanism '" + item.text() + "'; expected SCRAM-SHA-256 or SCRAM-SHA-512");
       if (!mechanisms.insert(*mechanism).second) item.reject("duplicate mechanism " + item.text());
     }
-    if (mechanisms.empty()) mechanisms.insert(metadata::scram_mechanism::sha_512);
     const auto variable = fields.find("passwordEnv");
     const auto file = fields.find("passwordFile");
     if (variable && file) file->reject("passwordEnv and passwordFile cannot be combined");
@@ -147,11 +168,10 @@ class manifest_parser {
     if (fields.flag("deny")) grant.permission = metadata::acl_permission::deny;
     auto acls = checked_at(operations, [&] { return acls_of(grant); });
     into_.resources.acls.insert(acls.begin(), acls.end());
+    for (const auto& acl : acls) into_.locations.emplace(acl_label(acl), entry.location());
     // Roles overlap, so only a whole entry is a duplicate.
     const auto [first, is_new] = acl_entries_.emplace(std::move(acls), entry.location());
     if (!is_new) entry.reject("duplicate ACL; it is also at " + first->second);
-    if (!security::is_host(grant.host))
-      into_.locations.emplace("acl host " + grant.host, fields.required("host").location());
   }
 
   void add_quota(const yaml_value& entry) {
@@ -166,8 +186,6 @@ class manifest_parser {
     }
     if (target.empty()) entry.reject("a quota requires user, clientId or ip, or one of their defaults");
     if (target.contains("ip") && target.size() > 1) entry.reject("an IP quota cannot have a user or client ID");
-    if (const auto user = fields.find("user"); user && user->name().starts_with("User:"))
-      user->reject("expected a user name, not a principal; remove 'User:'");
     declare(quota_label(target), entry);
     const auto scope = target.contains("ip") ? config_scope::ip_quota : config_scope::client_quota;
     auto& limits = into_.resources.quotas[target];
@@ -212,6 +230,8 @@ class manifest_parser {
   const schema_file_reader& read_;
   manifest& into_;
   std::map<std::vector<metadata::acl>, std::string> acl_entries_;
+  std::set<manifest_section> file_sections_;
+  prefix_set shared_prefixes_;
 };
 
 }  // namespace
@@ -219,6 +239,7 @@ class manifest_parser {
 void parse_manifest(const std::string& path, std::string_view text, const schema_file_reader& read, manifest& into) {
   manifest_parser parser(path, read, into);
   read_yaml(path, text, [&parser](const yaml_value& root) { parser.add_document(root); });
+  parser.finish();
 }
 
 }  // namespace jackdaw::admin

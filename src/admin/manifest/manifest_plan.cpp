@@ -26,12 +26,11 @@ void append_plan_line(std::string& out, std::string_view indent, std::string_vie
 }  // namespace
 
 bool manifest_plan::needs_confirmation() const {
-  return std::ranges::any_of(diff, [](const diff_entry& entry) { return !entry.risks.empty(); });
+  return !acl_risks.empty() || std::ranges::any_of(diff, [](const diff_entry& entry) { return !entry.risks.empty(); });
 }
 
 manifest_plan plan_manifest(const manifest& desired, const cluster_snapshot& cluster, const apply_options& options) {
   manifest_comparison c{desired, cluster, options};
-  c.plan.notes = cluster.notes;
   if (desired.has(manifest_section::cluster)) compare_cluster_configs(c);
   if (desired.has(manifest_section::topics)) compare_topics(c);
   if (desired.has(manifest_section::schemas)) compare_subjects(c);
@@ -44,7 +43,7 @@ manifest_plan plan_manifest(const manifest& desired, const cluster_snapshot& clu
                     "Add --prune to list and delete them.",
                     c.unpruned));
   if (options.prune && desired.prefixes.empty())
-    c.plan.notes.emplace_back("The manifest has no prefixes, so --prune only removes values of declared resources.");
+    c.plan.notes.emplace_back("The manifest has no prefixes, so --prune deletes nothing.");
   return std::move(c.plan);
 }
 
@@ -58,12 +57,15 @@ std::string format_plan(const manifest_plan& plan) {
     for (const auto& detail : entry.details) append_plan_line(out, "    ", detail);
     for (const auto& risk : entry.risks) append_plan_line(out, "  ! ", risk);
   }
+  if (!plan.acl_risks.empty()) out += '\n';
+  for (const auto& risk : plan.acl_risks) append_plan_line(out, "! ", risk);
   return out + fmt::format("\nPlan: {} to add, {} to change, {} to delete.\n", counts[diff_action::add],
                            counts[diff_action::change], counts[diff_action::remove]);
 }
 
 cluster_resources exportable_resources(cluster_resources resources) {
   std::erase_if(resources.topics, [](const auto& topic) { return is_reserved_topic(topic.first); });
+  std::erase_if(resources.subjects, [](const auto& subject) { return is_reserved_subject(subject.first); });
   // The controller stores this value in a cluster that does not set it.
   std::erase_if(resources.cluster_configs,
                 [](const auto& config) { return config.first == "min.insync.replicas" && config.second == "1"; });

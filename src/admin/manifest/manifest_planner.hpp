@@ -17,7 +17,20 @@ struct manifest_comparison {
     if (!options.prune) ++unpruned;
     return options.prune;
   }
+  // The same for an undeclared value of a declared resource, which the manifest may not claim.
+  bool prunes_value(bool is_claimed, const std::string& label, std::string_view value) {
+    if (!is_claimed)
+      plan.notes.push_back(label + " keeps " + std::string(value) +
+                           ", which is undeclared but outside the manifest's prefixes.");
+    return is_claimed && prunes();
+  }
   void reject(const std::string& label, std::string_view why) { plan.errors.push_back(desired.error_at(label, why)); }
+  void block(const std::string& label, std::string_view why) { plan.blockers.push_back(desired.error_at(label, why)); }
+  // Only for new resources, so that a manifest can still describe an existing one with such a name.
+  template <class Check>
+  void check_names(const std::string& label, const Check& check) {
+    if (const auto checked = attempt(check); !checked) reject(label, checked.error().text);
+  }
   // Ignores a change without details.
   void add(diff_entry entry) {
     if (entry.action != diff_action::change || !entry.details.empty()) plan.diff.push_back(std::move(entry));
@@ -25,6 +38,7 @@ struct manifest_comparison {
 };
 
 void compare_cluster_configs(manifest_comparison& c);
+// After compare_cluster_configs.
 void compare_topics(manifest_comparison& c);
 void compare_users(manifest_comparison& c);
 void compare_acls(manifest_comparison& c);

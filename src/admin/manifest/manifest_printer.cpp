@@ -34,7 +34,7 @@ void emit_topic(yaml_writer& out, const std::string& name, const topic_spec& top
 
 void emit_user(yaml_writer& out, const std::string& name, const std::set<metadata::scram_mechanism>& mechanisms) {
   out.text("name", name);
-  if (mechanisms == std::set{metadata::scram_mechanism::sha_512}) return;
+  if (mechanisms.empty()) return;
   out.text("mechanisms");
   out.begin_list(true);
   for (const auto mechanism : mechanisms) out.text(scram_mechanism_text(mechanism));

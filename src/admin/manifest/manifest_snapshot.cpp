@@ -1,14 +1,15 @@
 // Reads a cluster's resources. A resource that cannot be read is a failure, because the plan would treat it as absent.
-#include <fmt/format.h>
-
 #include <algorithm>
 
 #include "jackdaw/admin/acl_requests.hpp"
+#include "jackdaw/admin/brokers_up.hpp"
 #include "jackdaw/admin/manifest_requests.hpp"
 #include "jackdaw/admin/quota_requests.hpp"
 #include "jackdaw/admin/reassignments.hpp"
 #include "jackdaw/admin/topic_requests.hpp"
+#include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/base/deletion_protection.hpp"
+#include "jackdaw/base/min_replication_factor.hpp"
 #include "manifest_batches.hpp"
 
 namespace jackdaw::admin {
@@ -57,13 +58,35 @@ std::map<topic_partition, std::size_t> reassignment_target_sizes(net::client& cl
   return sizes;
 }
 
+// A caller who cannot read it gets no check, but the plan marks every lower replication factor for confirmation.
+void snapshot_min_replication_factor(net::client& client, const manifest& desired, cluster_snapshot& out) {
+  const auto may_lower = [&out](const auto& topic) {
+    const auto current = out.resources.topics.find(topic.first);
+    return topic.second.replication_factor && current != out.resources.topics.end() &&
+           *topic.second.replication_factor < current->second.replication_factor.value_or(INT32_MAX);
+  };
+  if (std::ranges::none_of(desired.resources.topics, may_lower)) return;
+  for (const auto& [id, values] : read_broker_configs(client, brokers_up(client), {min_replication_factor_key})) {
+    if (!values) continue;
+    for (const auto& [name, value] : *values) {
+      const auto minimum = parse(key_named(config_scope::broker, min_replication_factor_key), value.text.value_or("1"));
+      if (minimum) out.min_replication_factor = std::max(out.min_replication_factor, minimum->integer());
+    }
+  }
+}
+
 void snapshot_topics(net::client& client, const manifest& desired, cluster_snapshot& out) {
   const auto targets = reassignment_target_sizes(client);
   need(client.refresh_metadata(std::nullopt));
   std::vector<std::string> names;
   for (const auto& [name, topic] : client.metadata().topics()) {
     if (topic.is_internal) continue;
-    if (!desired.resources.topics.contains(name) && (is_reserved_topic(name) || !desired.claims(name))) continue;
+    const bool is_declared = desired.resources.topics.contains(name);
+    if (!is_declared && !desired.claims(manifest_section::topics, name)) continue;
+    if (!is_declared && is_reserved_topic(name)) {
+      out.reserved_topics.push_back(name);
+      continue;
+    }
     if (topic.partitions.empty()) throw refused(topic_named(name), topic.error);
     std::set<std::size_t> factors;
     for (const auto& partition : topic.partitions) {
@@ -77,6 +100,7 @@ void snapshot_topics(net::client& client, const manifest& desired, cluster_snaps
     names.push_back(name);
   }
   for (const auto& batch : manifest_batches(names)) snapshot_topic_configs(client, desired, batch, out);
+  snapshot_min_replication_factor(client, desired, out);
 }
 
 void snapshot_access(net::client& client, cluster_snapshot& out) {
@@ -138,7 +162,7 @@ void snapshot_subjects(registry_client& registry, const manifest& desired, clust
   for (const auto& listed : list_subjects(registry, false)) {
     const auto& name = listed.subject;
     const auto declared = desired.resources.subjects.find(name);
-    if (declared == desired.resources.subjects.end() && !desired.claims(name)) continue;
+    if (declared == desired.resources.subjects.end() && !desired.claims(manifest_section::schemas, name)) continue;
     const auto latest = fetch_version(registry, name, "latest");
     auto& subject = out.resources.subjects[name];
     subject.candidate = {schema::type_named(latest.type).value_or(schema::schema_type::avro), latest.schema,
@@ -148,10 +172,11 @@ void snapshot_subjects(registry_client& registry, const manifest& desired, clust
     }
     if (declared == desired.resources.subjects.end() || subject.has_schema_of(declared->second)) continue;
     const auto version = registered_version_of(registry, name, declared->second.candidate);
-    if (version) subject.candidate = declared->second.candidate;
-    if (version && *version != latest.version)
-      out.notes.push_back(fmt::format("Subject {} has the file's schema as version {}, but its latest version is {}.",
-                                      name, *version, latest.version));
+    if (version == latest.version) {
+      subject.candidate = declared->second.candidate;
+    } else if (version) {
+      out.superseded_schemas[name] = {*version, latest.version};
+    }
   }
 }
 

@@ -1,6 +1,9 @@
 // Compares the subjects of the schema registry.
+#include <fmt/format.h>
+
 #include <algorithm>
 
+#include "jackdaw/admin/name_checks.hpp"
 #include "jackdaw/base/text.hpp"
 #include "manifest_planner.hpp"
 
@@ -34,15 +37,27 @@ void compare_subject(manifest_comparison& c, const std::string& name, const subj
   const auto found = c.cluster.resources.subjects.find(name);
   const auto* current = found == c.cluster.resources.subjects.end() ? nullptr : &found->second;
   diff_entry entry{current != nullptr ? diff_action::change : diff_action::add, "subject " + name};
+  if (current == nullptr) c.check_names(entry.label, [&name] { check_name_whitespace("subject", name); });
   const auto level = current != nullptr ? current->compatibility : std::nullopt;
-  if (wanted.compatibility != level && (wanted.compatibility || c.prunes())) {
+  if (wanted.compatibility != level &&
+      (wanted.compatibility ||
+       c.prunes_value(c.desired.claims(manifest_section::schemas, name), entry.label, "its compatibility level"))) {
     c.plan.compatibility_levels[name] = wanted.compatibility;
     entry.details.push_back("compatibility: " + level.value_or("(default)") + " -> " +
                             wanted.compatibility.value_or("(default)"));
   }
   if (current == nullptr || !current->has_schema_of(wanted)) {
-    c.plan.new_schemas.emplace_back(name, wanted.candidate);
-    entry.details.emplace_back("register a new version");
+    // Registering an earlier version again does not make it the latest.
+    if (const auto old = c.cluster.superseded_schemas.find(name); old != c.cluster.superseded_schemas.end()) {
+      const auto [version, latest] = old->second;
+      entry.details.push_back(fmt::format("latest version: {} -> {}", latest, version));
+      c.block(entry.label, fmt::format("the file has version {}, but the latest version is {}; update the file, or "
+                                       "delete the later versions with jackdaw schema delete",
+                                       version, latest));
+    } else {
+      c.plan.new_schemas.emplace_back(name, wanted.candidate);
+      entry.details.emplace_back("register a new version");
+    }
     if (current != nullptr) add_schema_diff(current->candidate.schema, wanted.candidate.schema, entry);
   }
   c.add(std::move(entry));
@@ -60,9 +75,9 @@ void compare_subjects(manifest_comparison& c) {
   auto existing = subjects_in_reference_order(c.cluster.resources.subjects);
   std::ranges::reverse(existing);
   for (const auto& name : existing) {
-    // Kafka Streams registers TOPIC-key and TOPIC-value for its internal topics.
-    const bool is_reserved = is_reserved_topic(std::string_view(name).substr(0, name.rfind('-')));
-    if (wanted.contains(name) || is_reserved || !c.desired.claims(name) || !c.prunes()) continue;
+    if (wanted.contains(name) || is_reserved_subject(name) || !c.desired.claims(manifest_section::schemas, name) ||
+        !c.prunes())
+      continue;
     if (referenced.contains(name)) c.reject("subject " + name, "a declared schema references it; declare it too");
     c.plan.deleted_subjects.push_back(name);
     c.add({diff_action::remove,

@@ -4,7 +4,10 @@
 #include <algorithm>
 
 #include "jackdaw/admin/settings.hpp"
+#include "jackdaw/base/config_lookup.hpp"
 #include "jackdaw/base/deletion_protection.hpp"
+#include "jackdaw/base/min_replication_factor.hpp"
+#include "jackdaw/base/text.hpp"
 #include "manifest_planner.hpp"
 
 namespace jackdaw::admin {
@@ -36,6 +39,12 @@ void check_config_key(manifest_comparison& c, config_scope scope, const std::str
   c.reject(label + " config " + name, nearest ? fmt::format("unknown key; did you mean {}?", *nearest) : "unknown key");
 }
 
+std::string config_change_risk(const setting_change& change) {
+  if (change.name != topic_protection_key && change.name != default_protection_key) return data_loss_warning(change);
+  const bool lifts_protection = change.before == "true" && change.after != "true";
+  return lifts_protection ? change.name + ": topics and records can be deleted without this protection." : "";
+}
+
 // `topic` is empty for the cluster-wide configs.
 std::vector<config_change> compare_configs(manifest_comparison& c, const std::string& topic, const config_map& wanted,
                                            const config_map& current, diff_entry& entry) {
@@ -48,7 +57,7 @@ std::vector<config_change> compare_configs(manifest_comparison& c, const std::st
                         : change.before               ? "(default: " + *change.before + ')'
                                                       : "(default)";
     entry.details.push_back(fmt::format("{}: {} -> {}", change.name, before, change.after.value_or("(default)")));
-    if (auto risk = data_loss_warning(change); !risk.empty()) entry.risks.push_back(std::move(risk));
+    if (auto risk = config_change_risk(change); !risk.empty()) entry.risks.push_back(std::move(risk));
   };
   for (const auto& [name, value] : wanted) {
     const auto before = config_in(current, name);
@@ -57,18 +66,63 @@ std::vector<config_change> compare_configs(manifest_comparison& c, const std::st
     add({name, topic.empty() ? before : effective_topic_config(c.cluster, topic, name), value});
   }
   for (const auto& [name, value] : current) {
+    if (wanted.contains(name)) continue;
     // The cluster-wide min.insync.replicas cannot be removed (KIP-966).
-    const bool is_claimed = !topic.empty() || (c.desired.claims("") && name != "min.insync.replicas");
-    if (!wanted.contains(name) && is_claimed && c.prunes()) add({name, value, std::nullopt});
+    const bool is_removed =
+        topic.empty() ? name != "min.insync.replicas" && c.desired.claims(manifest_section::cluster, "") && c.prunes()
+                      : c.prunes_value(c.desired.claims(manifest_section::topics, topic), entry.label, name);
+    if (is_removed) add({name, value, std::nullopt});
   }
   return changes;
+}
+
+// By topic config that can lose records: its default after the plan. Empty if only the brokers' files have it.
+using changing_defaults = std::map<std::string, std::optional<std::string>>;
+
+changing_defaults changing_topic_defaults(const std::vector<config_change>& cluster_changes) {
+  changing_defaults defaults;
+  for (const auto* key : keys_of(config_scope::topic)) {
+    const std::string name(key->name);
+    if (data_loss_warning({name, std::nullopt, std::nullopt}).empty()) continue;
+    for (const auto& change : cluster_changes) {
+      if (std::ranges::count(synonyms_of(*key), std::string_view(change.name), &config_synonym_rule::name) == 0)
+        continue;
+      defaults[name] = change.operation == config_operation::set ? std::optional(change.value) : std::nullopt;
+    }
+  }
+  return defaults;
+}
+
+// Takes a topic to its final values in one request, although the defaults that it will inherit change later.
+void override_changing_defaults(manifest_comparison& c, const std::string& topic, const changing_defaults& defaults,
+                                std::vector<config_change>& changes) {
+  for (const auto& [name, after] : defaults) {
+    const auto own = std::ranges::find(changes, name, &config_change::name);
+    const bool keeps_override = own != changes.end() ? own->operation == config_operation::set
+                                                     : c.cluster.resources.topics.at(topic).configs.contains(name);
+    if (keeps_override) continue;
+    if (own != changes.end()) changes.erase(own);
+    if (after || name.starts_with("retention.")) changes.push_back({name, config_operation::set, after.value_or("-1")});
+    c.plan.temporary_override_removals[topic].push_back({name, config_operation::remove, ""});
+  }
+}
+
+// The controller enforces the minimum only for new topics, and validates them before the plan changes it.
+void check_planned_replication_factor(manifest_comparison& c, const std::string& label, std::int32_t factor) {
+  const auto declared = setting_if_set<std::int64_t>(config_scope::broker, min_replication_factor_key,
+                                                     {.static_broker = &c.desired.resources.cluster_configs});
+  const auto minimum = declared.value_or(c.cluster.min_replication_factor);
+  if (factor < minimum)
+    c.reject(label, fmt::format("replicationFactor {} is below {}={}", factor, min_replication_factor_key, minimum));
 }
 
 void plan_new_topic(manifest_comparison& c, const std::string& name, const topic_spec& topic) {
   diff_entry entry{diff_action::add, "topic " + name};
   if (topic.partitions) entry.details.push_back(fmt::format("partitions: {}", *topic.partitions));
-  if (topic.replication_factor)
+  if (topic.replication_factor) {
     entry.details.push_back(fmt::format("replicationFactor: {}", *topic.replication_factor));
+    check_planned_replication_factor(c, entry.label, *topic.replication_factor);
+  }
   for (const auto& [key, value] : topic.configs) {
     check_config_key(c, config_scope::topic, entry.label, key);
     entry.details.push_back(key + ": " + value);
@@ -81,8 +135,9 @@ void compare_topic_layout(manifest_comparison& c, const std::string& name, const
                           const topic_spec& current, diff_entry& entry) {
   const auto count = current.partitions.value_or(0);
   if (wanted.partitions && *wanted.partitions < count) {
-    c.reject(entry.label, fmt::format("the partition count cannot decrease from {0} to {1}; set partitions: {0}", count,
-                                      *wanted.partitions));
+    entry.details.push_back(fmt::format("partitions: {} -> {}", count, *wanted.partitions));
+    c.block(entry.label, fmt::format("the partition count cannot decrease from {0} to {1}; set partitions: {0}", count,
+                                     *wanted.partitions));
   } else if (wanted.partitions && *wanted.partitions > count) {
     c.plan.partition_counts[name] = *wanted.partitions;
     entry.details.push_back(
@@ -94,14 +149,23 @@ void compare_topic_layout(manifest_comparison& c, const std::string& name, const
   entry.details.push_back(
       fmt::format("replicationFactor: {} -> {} (reassignment)",
                   current.replication_factor ? std::to_string(*current.replication_factor) : "mixed", factor));
-  if (!current.replication_factor || factor < *current.replication_factor)
-    entry.risks.emplace_back("Removing replicas makes the topic's records survive fewer failures.");
+  if (current.replication_factor && factor > *current.replication_factor) return;
+  entry.risks.emplace_back("Removing replicas makes the topic's records survive fewer failures.");
+  check_planned_replication_factor(c, entry.label, factor);
 }
 
-// Connect's topics can have any name, but are always compacted.
+// Users choose the names of these topics, so ordinary topics can match too.
 bool may_be_connect_topic(const cluster_snapshot& cluster, const std::string& name) {
+  // MirrorMaker's heartbeats, and Debezium's schema history.
+  if (name == "heartbeats" || name.ends_with(".heartbeats")) return true;
+  const auto lower = to_lower(name);
+  for (const auto* part :
+       {"schema-history", "schema_history", "schema.history", "schemahistory", "dbhistory", "schema-changes"}) {
+    if (lower.find(part) != std::string::npos) return true;
+  }
+  // A worker's own topics are always compacted.
   constexpr std::string_view suffixes[] = {"config", "configs", "offset", "offsets", "status", "statuses"};
-  return std::ranges::any_of(suffixes, [&name](std::string_view suffix) { return name.ends_with(suffix); }) &&
+  return std::ranges::any_of(suffixes, [&lower](std::string_view suffix) { return lower.ends_with(suffix); }) &&
          effective_topic_config(cluster, name, "cleanup.policy").value_or("compact") == "compact";
 }
 
@@ -113,8 +177,8 @@ void plan_topic_deletion(manifest_comparison& c, const std::string& name) {
   }
   if (!c.prunes()) return;
   if (effective_topic_config(c.cluster, name, topic_protection_key) == "true")
-    return c.reject("topic " + name,
-                    fmt::format("it is protected from deletion; declare it, or set {}=false", topic_protection_key));
+    c.block("topic " + name,
+            fmt::format("it is protected from deletion; declare it, or set {}=false", topic_protection_key));
   c.plan.deleted_topics[name] = c.cluster.topic_ids.at(name);
   c.add({diff_action::remove, "topic " + name, {}, {"All records of the topic will be deleted."}});
 }
@@ -130,6 +194,7 @@ void compare_cluster_configs(manifest_comparison& c) {
 
 void compare_topics(manifest_comparison& c) {
   const auto& existing = c.cluster.resources.topics;
+  const auto defaults = changing_topic_defaults(c.plan.cluster_configs);
   for (const auto& [name, wanted] : c.desired.resources.topics) {
     const auto current = existing.find(name);
     if (current == existing.end()) {
@@ -139,11 +204,14 @@ void compare_topics(manifest_comparison& c) {
     diff_entry entry{diff_action::change, "topic " + name};
     if (!c.options.keep_layout) compare_topic_layout(c, name, wanted, current->second, entry);
     auto changes = compare_configs(c, name, wanted.configs, current->second.configs, entry);
+    // Changes without a risk keep at least the current records, whatever the defaults are.
+    if (!changes.empty() && !entry.risks.empty()) override_changing_defaults(c, name, defaults, changes);
     if (!changes.empty()) c.plan.topic_configs.emplace(name, std::move(changes));
     c.add(std::move(entry));
   }
   for (const auto& [name, topic] : existing) {
-    if (!c.desired.resources.topics.contains(name) && c.desired.claims(name)) plan_topic_deletion(c, name);
+    if (!c.desired.resources.topics.contains(name) && c.desired.claims(manifest_section::topics, name))
+      plan_topic_deletion(c, name);
   }
 }
 

@@ -26,6 +26,7 @@ class yaml_value {
   std::string location() const;
   [[noreturn]] void reject(std::string_view why) const;
 
+  bool is_null() const noexcept;
   bool is_list() const noexcept;
   std::string text() const;
   // Not empty.
@@ -40,7 +41,6 @@ class yaml_value {
 
  private:
   yaml_value child(int id) const;
-  bool is_null() const noexcept;
   std::string_view scalar() const noexcept;
   std::string_view unquoted() const noexcept;
   [[noreturn]] void reject_type(std::string_view expected) const;

@@ -24,10 +24,10 @@ net::answer<protocol::describe_user_scram_credentials_response> describe_credent
 
 namespace {
 
-void alter_credentials(net::client& client, const std::string& user, const std::vector<credential_change>& changes,
+void alter_credentials(net::client& client, const std::vector<user_credential_change>& changes,
                        protocol::alter_user_scram_credentials_request request) {
   std::deque<std::string> kept;  // the bytes that the request has views of
-  for (const auto& c : changes) {
+  for (const auto& [user, c] : changes) {
     const auto mechanism = static_cast<std::int8_t>(c.mechanism);
     if (!c.password) {
       request.deletions.push_back({user, mechanism, {}});
@@ -46,9 +46,7 @@ void alter_credentials(net::client& client, const std::string& user, const std::
 
 // A request can change only one credential of a user.
 void change_sole_password(net::client& client, const std::string& user, const credential_change& change) {
-  protocol::alter_user_scram_credentials_request request;
-  request.unknown_tags.add({protocol::sole_password_tag, {}});
-  alter_credentials(client, user, {change}, std::move(request));
+  change_sole_passwords(client, {{user, change}});
 }
 
 std::vector<scram_credential_info> credentials_of_user(net::client& client, const std::string& user) {
@@ -64,7 +62,15 @@ failure unknown_scram_user(const std::string& user) {
 }  // namespace
 
 void change_credentials(net::client& client, const std::string& user, const std::vector<credential_change>& changes) {
-  alter_credentials(client, user, changes, {});
+  std::vector<user_credential_change> entries;
+  for (const auto& change : changes) entries.push_back({user, change});
+  alter_credentials(client, entries, {});
+}
+
+void change_sole_passwords(net::client& client, const std::vector<user_credential_change>& changes) {
+  protocol::alter_user_scram_credentials_request request;
+  request.unknown_tags.add({protocol::sole_password_tag, {}});
+  alter_credentials(client, changes, std::move(request));
 }
 
 std::vector<scram_user> list_scram_users(net::client& client) {

@@ -5,6 +5,7 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <span>
 
 #include "jackdaw/admin/manifest_requests.hpp"
 #include "kit/terminal.hpp"
@@ -34,15 +35,38 @@ struct manifest_export_options {
   std::vector<std::string> sections;
 };
 
+// At most a screenful, because one cause can affect thousands of resources.
+std::string manifest_message_lines(const std::vector<std::string>& lines) {
+  constexpr std::size_t lines_max = 30;
+  const auto shown = std::span(lines).first(std::min(lines.size(), lines_max));
+  return fmt::format("{}{}", fmt::join(shown, "\n"),
+                     lines.size() > lines_max ? fmt::format("\n... and {} more", lines.size() - lines_max) : "");
+}
+
+void note_export_omissions(const context& ctx, const manifest& scope, const cluster_snapshot& snapshot) {
+  std::vector<std::string> reserved;
+  for (const auto& name : snapshot.reserved_topics) {
+    if (!name.starts_with("__")) reserved.push_back("  topic " + name);
+  }
+  for (const auto& [name, subject] : snapshot.resources.subjects) {
+    if (is_reserved_subject(name)) reserved.push_back("  subject " + name);
+  }
+  if (!reserved.empty())
+    ctx.note("Not exported, because Kafka Streams, Connect or a schema registry uses such names:\n" +
+             manifest_message_lines(reserved));
+  if (scope.has(manifest_section::topics) || scope.has(manifest_section::schemas))
+    ctx.note("The export has only the topics and subjects on which you have the DESCRIBE permission.");
+}
+
 void export_manifest(context& ctx, const manifest_export_options& o) {
   using enum manifest_section;
   constexpr std::pair<std::string_view, manifest_section> names[] = {{"cluster", cluster}, {"topics", topics},
                                                                      {"users", users},     {"acls", acls},
                                                                      {"quotas", quotas},   {"schemas", schemas}};
   manifest scope;
-  scope.prefixes = {""};
   for (const auto& [name, section] : names) {
     if (o.sections.empty() || std::ranges::count(o.sections, name) != 0) scope.sections.insert(section);
+    scope.prefixes[section].insert("");
   }
   if (o.directory.empty() && scope.sections.erase(schemas) != 0) {
     if (!o.sections.empty()) throw usage("schemas are exported as files; specify a directory");
@@ -57,6 +81,7 @@ void export_manifest(context& ctx, const manifest_export_options& o) {
     throw failure(registry.error().status,
                   registry.error().text + "\nTo export without schemas, add --only cluster,topics,users,acls,quotas");
   auto snapshot = read_cluster_snapshot(ctx.client(), *registry ? &**registry : nullptr, scope);
+  note_export_omissions(ctx, scope, snapshot);
   const auto printed = print_manifest(exportable_resources(std::move(snapshot.resources)), scope.sections);
   if (o.directory.empty()) return context::print(printed.yaml);
   save_manifest(o.directory, printed);
@@ -94,12 +119,15 @@ void print_manifest_plan(const context& ctx, const manifest_plan& plan) {
       rows.add({action, entry.label, fmt::format("{}", fmt::join(entry.details, "\n")),
                 fmt::format("{}", fmt::join(entry.risks, "\n"))});
     }
+    if (!plan.acl_risks.empty())
+      rows.add({std::string("change"), std::string("acls"), std::string(),
+                fmt::format("{}", fmt::join(plan.acl_risks, "\n"))});
     ctx.print(rows);
-  } else {
+  } else if (!plan.empty() || plan.errors.empty()) {
     context::print(format_plan(plan));
   }
   static_cast<void>(std::fflush(stdout));
-  for (const auto& note : plan.notes) ctx.note(note);
+  if (!plan.notes.empty()) ctx.note(manifest_message_lines(plan.notes));
 }
 
 void confirm_manifest_plan() {
@@ -117,10 +145,15 @@ void apply_manifest(context& ctx, const manifest_apply_options& o) {
   auto plan = plan_manifest(desired, read_cluster_snapshot(client, registry, desired),
                             with_caller(o.plan, client.options().security));
   if (plan.errors.empty()) validate_plan(client, registry, desired, plan);
-  if (!plan.errors.empty())
-    throw failure(exit_status::failed,
-                  fmt::format("the manifest cannot be applied; nothing was changed\n{}", fmt::join(plan.errors, "\n")));
   print_manifest_plan(ctx, plan);
+  auto problems = plan.errors;
+  problems.insert(problems.end(), plan.blockers.begin(), plan.blockers.end());
+  if (!plan.errors.empty() || (o.execute && !problems.empty()))
+    throw failure(exit_status::failed,
+                  "the manifest cannot be applied; nothing was changed\n" + manifest_message_lines(problems));
+  if (!problems.empty())
+    throw failure(drift_status, "the cluster differs from the manifest, and --execute would fail:\n" +
+                                    manifest_message_lines(problems));
   if (plan.empty()) return;
   if (!o.execute) throw failure(drift_status, "the cluster differs from the manifest; add --execute to apply the plan");
   std::map<std::string, std::string> passwords;

@@ -11,7 +11,7 @@ namespace {
 using enum manifest_section;
 
 cluster_resources random_resources(std::mt19937& random) {
-  const std::vector<std::string> names{"no", "007", "a", "a.b", "1e3", "null", "~", "x: y", "#", "*", " é\n", "<<"};
+  const std::vector<std::string> names{"no", "007", "a", "a.b", "1e3", "null", "~", "x: y", "#", "*", "é\n é", "<<"};
   const auto below = [&](std::size_t limit) { return static_cast<std::int32_t>(random() % limit); };
   const auto name = [&] { return names[random() % names.size()]; };
   const auto number = [&] { return std::to_string(1 + below(3)); };
@@ -51,13 +51,17 @@ void execute_config_changes(const std::vector<config_change>& changes, config_ma
 void execute_on_model(const manifest_plan& plan, cluster_resources& model) {
   execute_config_changes(plan.cluster_configs, model.cluster_configs);
   model.topics.insert(plan.new_topics.begin(), plan.new_topics.end());
-  for (const auto& [name, changes] : plan.topic_configs) execute_config_changes(changes, model.topics.at(name).configs);
+  for (const auto* step : {&plan.topic_configs, &plan.temporary_override_removals}) {
+    for (const auto& [name, changes] : *step) execute_config_changes(changes, model.topics.at(name).configs);
+  }
   for (const auto& [name, count] : plan.partition_counts) model.topics.at(name).partitions = count;
   for (const auto& [name, factor] : plan.replication_factors) model.topics.at(name).replication_factor = factor;
   for (const auto& [name, id] : plan.deleted_topics) model.topics.erase(name);
   for (const auto& [name, mechanisms] : plan.passwords) model.users[name].insert(mechanisms.begin(), mechanisms.end());
-  for (const auto& [name, mechanism] : plan.deleted_credentials) model.users.at(name).erase(mechanism);
-  for (const auto& name : plan.deleted_users) model.users.erase(name);
+  for (const auto& [name, mechanisms] : plan.deleted_credentials) {
+    for (const auto mechanism : mechanisms) model.users.at(name).erase(mechanism);
+  }
+  for (const auto& [name, mechanisms] : plan.deleted_users) model.users.erase(name);
   model.acls.insert(plan.new_acls.begin(), plan.new_acls.end());
   for (const auto& entry : plan.deleted_acls) model.acls.erase(entry);
   for (const auto& [target, limits] : plan.quotas) {
@@ -73,7 +77,9 @@ void execute_on_model(const manifest_plan& plan, cluster_resources& model) {
 }
 
 manifest_plan plan_for_model(const manifest& desired, const cluster_resources& model) {
-  cluster_snapshot snapshot{model, {}, {}, access_rules{}, {}};
+  cluster_snapshot snapshot;
+  snapshot.resources = model;
+  snapshot.access.emplace();
   for (const auto& [name, topic] : model.topics) snapshot.topic_ids[name] = {};
   return plan_manifest(desired, snapshot, {.prune = true});
 }

@@ -8,7 +8,7 @@ import tempfile
 import unittest
 
 from support.broker import BIN, Broker, free_port
-from support.waiting import wait_for
+from support.waiting import wait_until
 
 EXAMPLE = pathlib.Path(__file__).resolve().parents[3] / 'examples/manifest'
 DRIFT = 6
@@ -41,7 +41,7 @@ class Manifests(unittest.TestCase):
         return done.stdout + done.stderr
 
     def await_plan(self, text, *options):
-        wait_for(text, lambda: text in self.run_jackdaw('apply', 'kafka', *options).stdout)
+        wait_until(lambda: text in self.run_jackdaw('apply', 'kafka', *options).stdout, text)
 
     def apply(self, *options):
         self.jackdaw('apply', 'kafka', '--execute', *options)

@@ -1,11 +1,14 @@
 #include <gmock/gmock.h>
 
+#include <cstring>
+
 #include "jackdaw/admin/manifest_plan.hpp"
 
 namespace jackdaw::admin {
 namespace {
 
 using testing::ElementsAre;
+using testing::FieldsAre;
 using testing::HasSubstr;
 
 manifest manifest_of(std::string_view yaml) {
@@ -41,6 +44,7 @@ TEST(manifest, errors_have_file_and_line) {
       {"topics: [{name: a}]\n---\ntopics: [{name: a}]", "dir/a.yaml:3: duplicate topic a; it is also at dir/a.yaml:1"},
       {"topics:\n- {name: a, partitions: '3'}", "dir/a.yaml:2: expected an integer"},
       {"topics:\n- {name: a, partitions: 010}", "dir/a.yaml:2: expected an integer"},
+      {"prefixes: [a]\ntopics:\n# - name: a", "dir/a.yaml:2: section topics has no value"},
       {"topics:\n- name:", "dir/a.yaml:2: expected a string"},
       {"topics:\n- {name: a, configs: {retention.ms: soon}}", "dir/a.yaml:2: Invalid value"},
       {"topics:\n- name: app-store-changelog", "allowReserved"},
@@ -89,8 +93,9 @@ TEST(manifest_plan, rejects_fewer_partitions_unknown_configs_and_missing_passwor
   const auto plan =
       plan_between("topics: [{name: a, partitions: 2}]",
                    "topics:\n- {name: a, partitions: 1}\n- {name: b, configs: {retention.mss: 1}}\nusers: [{name: u}]");
-  EXPECT_THAT(plan.errors, ElementsAre(HasSubstr("a.yaml:2: topic a: the partition count cannot decrease"),
-                                       HasSubstr("a.yaml:3: topic b config retention.mss: unknown key"),
+  EXPECT_THAT(plan_labels(plan), testing::Contains("~topic a"));
+  EXPECT_THAT(plan.blockers, ElementsAre(HasSubstr("a.yaml:2: topic a: the partition count cannot decrease")));
+  EXPECT_THAT(plan.errors, ElementsAre(HasSubstr("a.yaml:3: topic b config retention.mss: unknown key"),
                                        HasSubstr("a.yaml:4: user u: a new credential requires")));
 }
 
@@ -103,6 +108,107 @@ TEST(manifest_plan, never_locks_out_the_caller) {
   EXPECT_TRUE(own.deleted_users.empty());
   EXPECT_THAT(plan_between(current, desired, {.prune = true}).errors, ElementsAre(HasSubstr("--principal")));
   EXPECT_TRUE(plan_between(current, desired, {.prune = true, .caller = "User:root"}).errors.empty());
+}
+
+TEST(manifest_plan, never_prunes_topics_or_subjects_of_streams_and_connect) {
+  const auto* current = R"(
+topics: [{name: app-KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-0000000014-topic, allowReserved: true},
+         {name: app.schema-history}, {name: heartbeats}]
+schemas: [{subject: app-KTABLE-FK-JOIN-SUBSCRIPTION-REGISTRATION-0000000006-topic-fk--key, file: a},
+          {subject: app-store-changelog-value, file: a}])";
+  EXPECT_TRUE(plan_between(current, "{prefixes: [''], topics: [], schemas: []}", {.prune = true}).empty());
+}
+
+TEST(manifest, prefixes_apply_to_the_sections_of_their_file) {
+  manifest all;
+  for (const auto* file :
+       {"{prefixes: [payments], acls: []}", "prefixes: [orders]\n---\ntopics: []", "prefixes: [shared]"})
+    parse_manifest("a.yaml", file, {}, all);
+  EXPECT_THAT(all.prefixes[manifest_section::topics], ElementsAre("orders", "shared"));
+  EXPECT_THAT(all.prefixes[manifest_section::acls], ElementsAre("payments", "shared"));
+}
+
+TEST(manifest_plan, keeps_undeclared_values_outside_the_prefixes) {
+  const auto plan = plan_between(R"(
+topics: [{name: a, configs: {retention.ms: 1}}]
+users: [{name: a, mechanisms: [SCRAM-SHA-256, SCRAM-SHA-512]}]
+quotas: [{user: a, limits: {request_percentage: 1}}]
+schemas: [{subject: a, file: a, compatibility: FULL}])",
+                                 R"(
+prefixes: [b]
+topics: [{name: a}]
+users: [{name: a, mechanisms: [SCRAM-SHA-512]}]
+quotas: [{user: a, limits: {}}]
+schemas: [{subject: a, file: a}])",
+                                 {.prune = true});
+  EXPECT_TRUE(plan.empty());
+  EXPECT_EQ(plan.notes.size(), 4U);
+}
+
+TEST(manifest_plan, lifting_deletion_protection_needs_confirmation) {
+  const auto* current = "topics: [{name: a, configs: {jackdaw.deletion.protection: true}}]";
+  EXPECT_TRUE(plan_between(current, "{prefixes: [a], topics: [{name: a}]}", {.prune = true}).needs_confirmation());
+}
+
+TEST(manifest_plan, a_topic_gets_its_future_defaults_with_its_own_changes) {
+  const auto plan = plan_between(
+      "{cluster: {configs: {log.retention.ms: 1}}, topics: [{name: a, configs: {cleanup.policy: compact}}]}",
+      "{cluster: {configs: {log.retention.ms: 9}}, topics: [{name: a, configs: {cleanup.policy: delete}}]}");
+  EXPECT_THAT(plan.topic_configs.at("a"), ElementsAre(FieldsAre("cleanup.policy", config_operation::set, "delete"),
+                                                      FieldsAre("retention.ms", config_operation::set, "9")));
+  EXPECT_THAT(plan.temporary_override_removals.at("a"),
+              ElementsAre(FieldsAre("retention.ms", config_operation::remove, "")));
+}
+
+TEST(manifest_plan, rejects_misspelled_names_only_if_they_are_new) {
+  const auto* yaml = R"(users: [{name: "User:a", passwordEnv: P}]
+quotas: [{clientId: "a ", limits: {request_percentage: 1}}]
+acls: [{principal: "user:bob", operations: [read], topic: t, deny: true}]
+schemas: [{subject: "a ", file: a}])";
+  EXPECT_THAT(plan_between("", yaml).errors,
+              ElementsAre(HasSubstr("a.yaml:4"), HasSubstr("a.yaml:1"), HasSubstr("a.yaml:2"), HasSubstr("a.yaml:3")));
+  const auto existing = "users: [{name: 'User:a', mechanisms: [SCRAM-SHA-512]}]" + std::string(std::strchr(yaml, '\n'));
+  EXPECT_TRUE(plan_between(existing, yaml).errors.empty());
+}
+
+TEST(manifest_plan, pruning_a_deny_acl_or_cluster_action_needs_confirmation) {
+  for (const auto* current : {"acls: [{principal: b, operations: [read], topic: t, deny: true}]",
+                              "acls: [{principal: b, operations: [cluster_action], cluster: true}]"})
+    EXPECT_TRUE(plan_between(current, "{prefixes: [''], acls: []}", {.prune = true, .caller = "User:root"})
+                    .needs_confirmation());
+}
+
+TEST(manifest_plan, creates_deny_acls_first_and_deletes_them_last) {
+  const auto plan = plan_between(
+      "acls: [{principal: x, operations: [read], topic: a, deny: true}, {principal: x, operations: [read], topic: b}]",
+      "prefixes: ['']\nacls: [{principal: x, operations: [read], topic: c}, {principal: x, operations: [read], topic: "
+      "d, deny: true}]",
+      {.prune = true});
+  EXPECT_EQ(plan.new_acls.front().name, "d");
+  EXPECT_EQ(plan.deleted_acls.back().name, "a");
+}
+
+TEST(manifest_plan, replaces_a_password_only_with_confirmation) {
+  const auto* current = "users: [{name: a, mechanisms: [SCRAM-SHA-256]}]";
+  EXPECT_TRUE(plan_between(current, "users: [{name: a, passwordEnv: P}]").empty());
+  EXPECT_TRUE(
+      plan_between(current, "users: [{name: a, passwordEnv: P}]", {.update_passwords = true}).needs_confirmation());
+  EXPECT_THAT(format_plan(plan_between(current, "users: [{name: a, passwordEnv: P, mechanisms: [SCRAM-SHA-512]}]")),
+              HasSubstr("SCRAM-SHA-256: replace the password\n    SCRAM-SHA-512: set the password\n  ! "));
+}
+
+TEST(manifest_plan, warns_if_a_pruned_user_may_be_a_broker) {
+  cluster_snapshot cluster;
+  cluster.resources.users["broker"] = {metadata::scram_mechanism::sha_512};
+  EXPECT_THAT(format_plan(plan_manifest(manifest_of("{prefixes: [''], users: []}"), cluster, {.prune = true})),
+              HasSubstr("check that brokers do not authenticate as this user"));
+}
+
+TEST(manifest_plan, enforces_the_planned_minimum_replication_factor) {
+  const auto plan = plan_between("topics: [{name: a, replicationFactor: 3}]", R"(
+cluster: {configs: {jackdaw.min.replication.factor: 3}}
+topics: [{name: a, replicationFactor: 2}, {name: b, replicationFactor: 2}])");
+  EXPECT_THAT(plan.errors, ElementsAre(HasSubstr("topic a: replicationFactor 2 is below"), HasSubstr("topic b")));
 }
 
 TEST(manifest_plan, registers_referenced_subjects_first) {
