@@ -1,6 +1,9 @@
 // The console reports what it does not know, instead of a healthy or empty state.
+import { once } from 'node:events';
 import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
+import { pipeline } from 'node:stream';
 import { driver, expect, serveWorkTree, test as base } from './harness.js';
 import { startCluster } from './support/cluster.js';
 
@@ -16,6 +19,16 @@ const test = base.extend({
     const path = mkdtempSync(`${tmpdir()}/jackdaw-test-`);
     await use(path);
     rmSync(path, { recursive: true });
+  },
+  /** A port that closes each connection until `target` is set, and then forwards it there. */
+  mapping: async ({}, use) => { // eslint-disable-line no-empty-pattern
+    const mapping = { port: 0, target: 0 };
+    const server = createServer((client) => (mapping.target
+      ? pipeline(client, connect(mapping.target, '127.0.0.1'), client, () => {}) : client.destroy()));
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    mapping.port = Object(server.address()).port;
+    await use(mapping);
+    server.close();
   },
   // It depends on `folder`, so that the nodes stop before their files are deleted.
   start: async ({ page, context, folder }, use) => {
@@ -57,15 +70,41 @@ for (const [fault, cause] of [['kill', 'is unreachable'], ['pause', 'is not resp
   });
 }
 
-test('a wrong advertised port is a finding', full, async ({ page, start }) => {
-  const { cluster, ui } = await start({ args: oneNode });
-  await cluster.misadvertise(1);
+test('a slow request does not blame the serving node', full, async ({ page, start }) => {
+  const { ui } = await start({ args: oneNode });
   await ui.open('#/');
-  await expect(page.getByText(/^Broker 1 advertises 127.0.0.1:\d+, but does not listen on that port/)).toBeVisible();
-  await expect(status(page)).not.toHaveText('Healthy');
-  const { unchecked } = await cluster.api('GET', 'overview');
-  expect(unchecked).toEqual(['The console cannot test whether clients can reach broker 1.']);
+  await expect(status(page)).toHaveText('Healthy');
+  await page.route('**/api/v1/overview*', () => {});
+  await expect(page.getByText('Health is unknown').locator('..'))
+    .toContainText('Node 1 responds, but the request is slow', { timeout: 30_000 });
 });
+
+test('a wrong advertised port is a finding', full, async ({ page, start, mapping }) => {
+  const { cluster, ui } = await start({ args: oneNode });
+  await cluster.cli('topic create orders');
+  await cluster.advertise(1, mapping.port);
+  // Neither a bootstrap connection nor the console's own requests confirm the address.
+  await expect(cluster.cli('--timeout 1s cluster explain')).rejects.toThrow();
+  await cluster.api('GET', 'topics/orders/partitions');
+  await ui.open('#/');
+  await expect(page.getByText(`Broker 1 advertises 127.0.0.1:${mapping.port}, but its listener CLIENTS`)).toBeVisible();
+  await expect(status(page)).toHaveText('Unknown');
+  const { unchecked } = await cluster.api('GET', 'overview');
+  expect(unchecked).toEqual(['No client has reached broker 1 through the advertised port yet.']);
+});
+
+for (const command of ['cluster explain', 'produce orders -v hello']) {
+  test(`a mapped port is healthy after ${command}`, full, async ({ page, start, mapping }) => {
+    const { cluster, ui } = await start({ args: oneNode });
+    await cluster.cli('topic create orders');
+    mapping.target = Number(cluster.bootstrap.split(':')[1]);
+    await cluster.advertise(1, mapping.port);
+    await ui.open('#/');
+    await expect(status(page)).toHaveText('Unknown');
+    await cluster.cli(command);
+    await expect(status(page)).toHaveText('Healthy');
+  });
+}
 
 test('hidden topics and groups make the check partial', full, async ({ page, start }) => {
   const { cluster, ui } = await start({ secured: true, args: oneNode });

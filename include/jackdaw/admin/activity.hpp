@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -47,6 +48,8 @@ struct broker_activity {
   std::vector<slow_request> slowest;
   std::map<std::string, std::int64_t> certificates;  // by listener: when it ends, in ms since 1970
   store_problems store;
+  std::optional<delayed_uploads> delayed;     // unknown in 0.5.0, and while a shard is stalled
+  std::set<std::string> confirmed_listeners;  // a client has used their advertised address
   std::vector<corrupt_replica> corrupt;
   std::vector<unready_leader> unready_leaders;
   std::int32_t pauses = 0;  // of at least a second, in the last 5 minutes

@@ -121,7 +121,9 @@ struct cluster_summary {
   std::map<broker_id, std::string> versions = {};  // the release of each broker that responded
   std::map<broker_id, broker_load> loads = {};
   sick_brokers sick = {};
-  bool has_hidden_resources = false;  // topics or groups that the caller may not describe; only with `may_describe`
+  // Topics or groups may be omitted: by ACLs, by the query, or because the broker does not report it (0.5.0). Only with
+  // `may_describe`.
+  bool has_hidden_resources = false;
 };
 
 // All lists are sorted. A resource that does not exist, or that the caller may not describe, is absent.

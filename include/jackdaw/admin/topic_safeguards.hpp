@@ -14,7 +14,7 @@ struct topic_safeguards {
   std::optional<bool> is_protected;
   std::optional<std::int64_t> undo_ms;  // 0: the cluster has no undo period, or does not upload the topic
   bool covers_all_records = true;       // false: a tiered topic that uploads only rolled segments, or none
-  // Why records may be missing from the object store, as a clause. Empty if all brokers report that uploads work.
+  // Why records may be missing from the object store, as a clause. Empty if the leaders' uploads are on time.
   std::string upload_problem = {};
 };
 

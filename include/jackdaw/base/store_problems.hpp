@@ -1,8 +1,12 @@
 // The tiered storage problems that a broker reports (docs/development/formats/activity.md).
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
+#include <functional>
+#include <set>
 #include <string>
+#include <string_view>
 
 namespace jackdaw {
 
@@ -17,6 +21,22 @@ struct store_problems {
   std::string undecided_root;          // an earlier root of this cluster ID that is neither taken over nor read-only
   std::string root_dispute;            // the key of a dispute that stops deletions in this cluster's root
   bool is_in_restart_grace = false;    // deletions are postponed after a restart of all brokers
+};
+
+// The topics of which a leader's uploads fail or are overdue.
+class delayed_uploads {
+ public:
+  static constexpr std::size_t topics_max = 100;
+
+  void add(std::string_view topic) {
+    if (topics_.size() < topics_max) topics_.emplace(topic);
+  }
+  // A full list is truncated, so it stands for all topics.
+  bool may_include(std::string_view topic) const { return topics_.size() == topics_max || topics_.contains(topic); }
+  const std::set<std::string, std::less<>>& topics() const noexcept { return topics_; }
+
+ private:
+  std::set<std::string, std::less<>> topics_;
 };
 
 // Between store_problems and the protocol message, in either direction.

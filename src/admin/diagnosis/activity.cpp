@@ -59,6 +59,11 @@ broker_activity to_sample(broker_id from, const protocol::broker_activity& m) {
   a.pauses = m.pauses;
   a.longest_pause_ms = m.longest_pause_ms;
   copy_store_problems(m, a.store);
+  if (m.has_upload_status) {
+    auto& delayed = a.delayed.emplace();
+    for (const auto topic : m.delayed_upload_topics) delayed.add(topic);
+  }
+  for (const auto listener : m.confirmed_listeners) a.confirmed_listeners.emplace(listener);
   a.sick = view_of_broker(from, m);
   return a;
 }

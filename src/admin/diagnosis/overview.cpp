@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "config_findings.hpp"
+#include "jackdaw/admin/activity.hpp"
 #include "jackdaw/admin/authorized_operations.hpp"
 #include "jackdaw/admin/configs.hpp"
 #include "jackdaw/admin/link_findings.hpp"
@@ -95,31 +96,42 @@ health_findings node_findings(net::client& client, const statistics& measured, o
   return out;
 }
 
-// The console's requests never use the advertised addresses, so they succeed even if every client fails.
-void check_advertised_ports(net::client& client, const std::vector<listed_node>& brokers, cluster_overview& out,
-                            omissions& omitted) {
+// A broker cannot test a port mapping from behind it, but it knows whether clients arrive through it.
+std::map<broker_id, std::vector<mapped_listener>> unconfirmed_mappings(net::client& client,
+                                                                       const cluster_summary& cluster,
+                                                                       omissions& omitted) {
   std::set<broker_id> responding;
-  for (const auto& broker : brokers) {
-    if (!out.cluster.unresponsive.contains(broker.id)) responding.insert(broker.id);
-  }
-  auto configs = read_broker_configs(client, responding, {"listeners"});
-  broker_ids differing;
-  for (const auto& broker : brokers) {
-    const auto values = configs.find(broker.id);
-    if (values == configs.end()) continue;
-    if (!values->second) {
-      omitted.push_back({broker.id, std::string(values->second.error().reason())});
-      continue;
+  std::ranges::set_difference(cluster.up, cluster.unresponsive, std::inserter(responding, responding.end()));
+  std::map<broker_id, std::vector<mapped_listener>> out;
+  std::vector<broker_id> mapped;
+  for (const auto& [id, values] : read_broker_configs(client, responding, listener_config_keys())) {
+    if (!values) {
+      omitted.push_back({id, std::string(values.error().reason())});
+    } else if (auto listeners = mapped_listeners_in(*values, cluster.up.size() > 1); !listeners.empty()) {
+      out.emplace(id, std::move(listeners));
+      mapped.push_back(id);
     }
-    const auto listeners = (*values->second)["listeners"].text.value_or("");
-    const auto problem = listeners.empty() ? std::nullopt : advertised_port_differs(broker, listeners);
-    if (!problem) continue;
-    // Behind a port mapping, all brokers would have the same finding.
-    if (differing.empty()) out.findings.emplace_back(finding_from(*problem)).severity = finding_severity::info;
-    differing.push_back(broker.id);
   }
-  if (!differing.empty())
-    out.unchecked.push_back("The console cannot test whether clients can reach " + name_brokers(differing) + ".");
+  for (const auto& entry : read_activity(client, mapped, omitted)) {
+    const auto& confirmed = entry.second.confirmed_listeners;
+    auto& listeners = out[entry.first];
+    std::erase_if(listeners, [&confirmed](const mapped_listener& l) { return confirmed.contains(l.name); });
+    if (listeners.empty()) out.erase(entry.first);
+  }
+  return out;
+}
+
+// The console's requests never use the advertised addresses, so they succeed even if every client fails.
+void check_advertised_ports(net::client& client, cluster_overview& out, omissions& omitted) {
+  const auto unconfirmed = unconfirmed_mappings(client, out.cluster, omitted);
+  if (unconfirmed.empty()) return;
+  // Behind a port mapping, all brokers would have the same finding.
+  const auto& [first, listeners] = *unconfirmed.begin();
+  out.findings.emplace_back(finding_from(advertised_port_differs(first, listeners.front()))).severity =
+      finding_severity::info;
+  broker_ids brokers;
+  for (const auto& entry : unconfirmed) brokers.push_back(entry.first);
+  out.unchecked.push_back("No client has reached " + name_brokers(brokers) + " through the advertised port yet.");
 }
 
 void check_idle_throttle(net::client& client, health_findings& out, omissions& omitted) {
@@ -130,13 +142,12 @@ void check_idle_throttle(net::client& client, health_findings& out, omissions& o
 }
 
 // Sends no request that would be denied, because each refresh would log an authorization failure.
-void check_broker_configs(net::client& client, const std::vector<listed_node>& brokers, cluster_overview& out,
-                          omissions& omitted) {
+void check_broker_configs(net::client& client, cluster_overview& out, omissions& omitted) {
   if (!allows(authorized_cluster_operations(client), metadata::acl_operation::describe_configs)) {
     out.unchecked.emplace_back("Advertised ports and replication throttles require DESCRIBE_CONFIGS on the cluster.");
     return;
   }
-  check_advertised_ports(client, brokers, out, omitted);
+  check_advertised_ports(client, out, omitted);
   if (out.cluster.controller != broker_id{}) check_idle_throttle(client, out.findings, omitted);
 }
 
@@ -198,8 +209,8 @@ health_status overview_status(const health_findings& sorted, bool is_complete) {
 
 cluster_overview read_overview(net::client& client, std::chrono::seconds stuck_after, omissions& omitted) {
   cluster_overview out;
-  const auto brokers = list_nodes(client, node_kind::broker).nodes;
-  for (const auto& node : brokers) out.bootstrap_servers.push_back(to_string(node.at));
+  for (const auto& node : list_nodes(client, node_kind::broker).nodes)
+    out.bootstrap_servers.push_back(to_string(node.at));
   auto measured =
       read_statistics(client, {.topics = true, .groups = true, .health = true, .stuck_after = stuck_after}, omitted);
   out.cluster = measured.cluster;
@@ -210,7 +221,7 @@ cluster_overview read_overview(net::client& client, std::chrono::seconds stuck_a
   if (out.cluster.has_hidden_resources)
     out.unchecked.emplace_back("Topics and groups on which you lack DESCRIBE were not checked.");
   if (out.cluster.may_describe) {
-    const auto checked = attempt([&] { check_broker_configs(client, brokers, out, omitted); });
+    const auto checked = attempt([&] { check_broker_configs(client, out, omitted); });
     if (!checked) omitted.push_back({broker_id{}, std::string(checked.error().reason())});
   } else {
     out.unchecked.emplace_back(

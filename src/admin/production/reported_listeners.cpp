@@ -39,9 +39,11 @@ std::vector<reported_listener> parse_reported_listeners(std::string_view list) {
     const auto separator = item.find("://");
     if (separator == std::string_view::npos) continue;
     auto host = item.substr(separator + 3);
-    host = host.substr(0, host.rfind(':'));
+    const auto colon = host.rfind(':');
+    const std::string port(colon == std::string_view::npos ? std::string_view() : host.substr(colon + 1));
+    host = host.substr(0, colon);
     if (host.starts_with('[') && host.ends_with(']')) host = host.substr(1, host.size() - 2);
-    listeners.push_back({normalized_listener_name(item.substr(0, separator)), std::string(host)});
+    listeners.push_back({normalized_listener_name(item.substr(0, separator)), std::string(host), port});
   }
   return listeners;
 }

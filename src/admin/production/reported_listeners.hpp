@@ -12,6 +12,7 @@ namespace jackdaw::admin {
 struct reported_listener {
   std::string name;  // in upper case; for an HTTP listener, its scheme
   std::string host;  // empty: all interfaces
+  std::string port = {};
 };
 
 // The trimmed, non-empty items of a comma-separated list.

@@ -55,7 +55,7 @@ class statistics_merger {
                     {catalog.fenced_brokers.begin(), catalog.fenced_brokers.end()},
                     {},
                     catalog.may_describe_cluster};
-    out_.cluster.has_hidden_resources = catalog.has_hidden_resources;
+    out_.cluster.has_hidden_resources = catalog.may_describe_cluster && !catalog.is_complete_catalog;
     for (const auto& load : catalog.loads) out_.cluster.loads[load.broker] = {load.leaders, load.replicas};
     out_.topics.reserve(catalog.topics.size());
     for (const auto& t : catalog.topics) {

@@ -13,6 +13,7 @@
 #include "jackdaw/admin/log_story.hpp"
 #include "jackdaw/base/deletion_protection.hpp"
 #include "jackdaw/base/text.hpp"
+#include "upload_problem.hpp"
 
 namespace jackdaw::admin {
 namespace {
@@ -37,24 +38,19 @@ std::optional<std::int64_t> read_undo_period(net::client& client) {
   return shortest;
 }
 
-// A broker reports one example of its failing uploads, so any failure counts for every topic.
-std::string read_upload_problem(net::client& client) {
+std::string read_upload_problem(net::client& client, const std::string& topic) {
   if (!allows(authorized_cluster_operations(client), metadata::acl_operation::describe))
     return "checking the uploads requires DESCRIBE on the cluster";
   const auto up = brokers_up(client);
   omissions omitted;
-  for (const auto& [id, activity] : read_activity(client, {up.begin(), up.end()}, omitted)) {
-    const auto& store = activity.store;
-    if (store.failing_uploads > 0)
-      return fmt::format("uploads are failing on broker {} ({})", id.value(), store.upload_error);
-    if (store.is_remote_store_unverified)
-      return fmt::format("broker {} cannot verify the object store and uploads nothing", id.value());
-    if (!store.root_of_other_cluster.empty())
-      return "another cluster owns the root in the object store, so nothing is uploaded";
-    if (!store.stale_checkpoint_cause.empty())
-      return fmt::format("there is no recent checkpoint ({})", store.stale_checkpoint_cause);
-  }
-  return omitted.empty() ? "" : fmt::format("broker {} did not report its uploads", omitted.front().node.value());
+  const auto reports = read_activity(client, {up.begin(), up.end()}, omitted);
+  need(client.refresh_metadata(std::vector{topic}));
+  const auto* described = client.metadata().topic(topic);
+  auto problem = upload_problem_of(described != nullptr ? *described : net::topic_metadata{}, reports);
+  // Any broker can be the one that uploads checkpoints.
+  if (problem.empty() && !omitted.empty())
+    return fmt::format("broker {} did not report its uploads", omitted.front().node.value());
+  return problem;
 }
 
 }  // namespace
@@ -72,7 +68,7 @@ topic_safeguards read_topic_safeguards(net::client& client, const std::string& t
   const bool has_objective = backup == "all" || configs["jackdaw.remote.max.local.only.ms"] != "-1";
   topic_safeguards out{configs[topic_protection_key] == "true", is_uploaded ? read_undo_period(client) : 0,
                        !is_tiered || (has_objective && configs["remote.log.copy.disable"] != "true")};
-  if (out.undo_ms.value_or(0) > 0) out.upload_problem = read_upload_problem(client);
+  if (out.undo_ms.value_or(0) > 0) out.upload_problem = read_upload_problem(client, topic);
   return out;
 }
 

@@ -56,6 +56,8 @@ void activity_report::add(activity_report other) {
   corrupt.insert(corrupt.end(), other.corrupt.begin(), other.corrupt.end());
   unready_leaders.insert(unready_leaders.end(), other.unready_leaders.begin(), other.unready_leaders.end());
   disks.insert(disks.end(), other.disks.begin(), other.disks.end());
+  confirmed_listeners.merge(other.confirmed_listeners);
+  for (const auto& topic : other.delayed.topics()) delayed.add(topic);
   store.failing_uploads += other.store.failing_uploads;
   if (store.upload_error.empty()) store.upload_error = std::move(other.store.upload_error);
   if (store.stale_checkpoint_cause.empty())

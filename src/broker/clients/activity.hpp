@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -107,6 +108,7 @@ struct activity {
     std::uint64_t refused_logins = 0;
   };
   std::map<std::string, connection_changes, std::less<>> connections;  // by listener
+  std::set<std::string> confirmed_listeners;                           // a client has used their advertised address
 };
 
 // The activity of one shard, or of several together, at one time.
@@ -120,6 +122,9 @@ struct activity_report {
   std::vector<slow_request> slowest;                            // the slowest first, at most `capacity`
   std::vector<shown_certificate> certificates;                  // of the process
   store_problems store;
+  delayed_uploads delayed;
+  bool lacks_shards = false;  // a stalled shard did not report
+  std::set<std::string> confirmed_listeners;
   std::vector<corrupt_replica> corrupt;
   std::vector<unready_leader> unready_leaders;
   std::vector<duration> pauses;

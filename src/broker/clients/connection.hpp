@@ -38,6 +38,7 @@ struct connection {
   bool is_recovery_only = false;            // authenticated with metadata that may be stale
   bool is_delegated = false;                // stands for a console user, for one request
   bool is_audited_as_node = false;
+  bool has_confirmed_listener = false;
   bool has_group_heartbeats = false;
   bool has_transactions = false;
   bool must_stay_open = false;            // closing it could lose acks=0 records or state (entry/client_release.hpp)

@@ -8,6 +8,23 @@
 #include "shard_state.hpp"
 
 namespace jackdaw::broker {
+namespace {
+
+// Clients send these to a broker's advertised address, and never to a bootstrap address.
+constexpr bool is_sent_to_advertised_address(protocol::api_key key) noexcept {
+  switch (key) {
+    case protocol::api_key::produce:
+    case protocol::api_key::fetch:
+    case protocol::api_key::share_fetch:
+    case protocol::api_key::list_offsets:
+    case protocol::api_key::join_group:
+    case protocol::api_key::consumer_group_heartbeat:
+    case protocol::api_key::list_groups: return true;
+    default: return false;
+  }
+}
+
+}  // namespace
 
 request::request(shard_state& shard, connection_id connection, caller_ptr from, const protocol::api_description& api,
                  protocol::request_header header, std::shared_ptr<buffer> frame, std::size_t body_at, reply_sink sink)
@@ -85,6 +102,12 @@ void request::encode_reply(std::int16_t v, const protocol::message_ref& message,
   deliver(std::move(r));
 }
 
+void confirm_listener(const request& r) {
+  auto* from = r.came_directly() ? r.client() : nullptr;
+  if (from != nullptr && !std::exchange(from->has_confirmed_listener, true))
+    r.home().activity.confirmed_listeners.insert(from->info.listener);
+}
+
 void request::deliver(reply r) {
   timeout_.unlink();
   if (is_split_off_) return;
@@ -100,6 +123,7 @@ void request::deliver(reply r) {
   auto* from = client();
   if (from == nullptr) return;
   count_usage(*from, r);
+  if (!from->has_confirmed_listener && is_sent_to_advertised_address(api_->key)) confirm_listener(*this);
   // A client that revokes its own access still gets the result of that request.
   if (!from->refusal.empty() && api_->key != protocol::api_key::alter_user_scram_credentials &&
       api_->key != protocol::api_key::revoke_delegation_tokens)

@@ -318,4 +318,7 @@ inline events::origin origin_of(const request& r) noexcept {
   return {r.from().name, r.from().host, r.client_id()};
 }
 
+// Records that the listener's advertised address works. Only for a request that clients send to a specific broker.
+void confirm_listener(const request& r);
+
 }  // namespace jackdaw::broker

@@ -12,6 +12,7 @@
 #include "partitions/topic_settings.hpp"
 #include "remote_commits.hpp"
 #include "upload_eligibility.hpp"
+#include "upload_status.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -76,6 +77,15 @@ duration request_due_backup(led_backup& led, const partition& p) {
     led.request_upload(p);
   }
   return config.remote_max_local_only_ms < 0 ? longest_wait : duration_of_ms(config.remote_max_local_only_ms / 20);
+}
+
+// An upload to a store that hangs has no error yet, so the age of the backlog counts too.
+bool is_backup_delayed(const led_backup& led) {
+  const auto* p = led.partition();
+  if (p == nullptr) return true;
+  if (led.is_current(*p)) return false;
+  return !led.has_caught_up || !led.upload_error.empty() ||
+         is_upload_overdue(led.shard.now.steady - led.stored_at, backup_interval(led.shard));
 }
 
 void end_backup(led_backup& led) {
@@ -188,6 +198,7 @@ partition* backup_leaders::observe(led_backup_ptr& led) {
     led->first_end = p->log().log_end_offset();
   }
   if (led->is_current(*p)) {
+    led->has_caught_up = true;
     led->stored_at = shard_.now.steady;
     led->requested_at = shard_.now.wall;
   }
@@ -249,6 +260,12 @@ void backup_leaders::add_failing_uploads(store_problems& out) const {
     if (!led->upload.is_running || led->upload_error.empty()) continue;
     if (++out.failing_uploads == 1)
       out.upload_error = fmt::format("{}-{}: {}", led->topic_name, key.partition.value(), led->upload_error);
+  }
+}
+
+void backup_leaders::add_delayed_uploads(delayed_uploads& out) const {
+  for (const auto& [key, led] : led_) {
+    if (is_backup_delayed(*led)) out.add(led->topic_name);
   }
 }
 

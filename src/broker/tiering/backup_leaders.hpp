@@ -48,6 +48,7 @@ class backup_leaders {
   // An upper bound for the age of the oldest committed record that is not backed up.
   duration lag() const;
   void add_failing_uploads(store_problems& out) const;
+  void add_delayed_uploads(delayed_uploads& out) const;
 
  private:
   using led_backup_ptr = std::shared_ptr<led_backup>;

@@ -160,6 +160,7 @@ void finish_backup_copy(led_backup& led, const backup_copy& copy) {
                     led.topic_name, led.key.partition.value(), led.state.stored().to.value()));
   led.state.uploaded(copy.input.plan, copy.index);
   led.uploaded_at = led.shard.now.steady;
+  if (copy.input.reached_high_watermark_at) led.has_caught_up = true;
   led.stored_at = std::max(led.stored_at, copy.input.reached_high_watermark_at.value_or(led.stored_at));
   const auto sweep_interval = duration_of_ms(led.shard.config().remote.sweep_interval_ms);
   led.verify_at = std::min(led.verify_at, led.shard.now.steady + sweep_interval);

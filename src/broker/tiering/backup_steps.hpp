@@ -60,7 +60,8 @@ struct led_backup {
 
   tier::backup_state state;
   std::vector<backup_pin> pins;
-  bool is_behind = false;  // requested records are not pinned yet
+  bool is_behind = false;      // requested records are not pinned yet
+  bool has_caught_up = false;  // in this epoch; until then, `stored_at` says nothing about the backlog
   remote_step upload, deletion;
   std::string upload_error;  // of the upload that is being retried
 

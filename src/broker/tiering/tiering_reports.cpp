@@ -66,12 +66,17 @@ void tiering_feature::describe_shard(activity_report& out) {
   if (!parts_) return;
   out.store.stale_checkpoint_cause = shard_.partitions.tiering_counters().stale_checkpoint_cause;
   parts_->backups->add_failing_uploads(out.store);
+  parts_->backups->add_delayed_uploads(out.delayed);
+  const auto interval = duration_of_ms(shard_.config().remote.snapshot_interval_ms);
   for (const auto& [id, remote] : shard_.image->remote_topics()) {
     const auto* topic = remote.is_tiered ? shard_.image->find_topic(id) : nullptr;
     for (std::int32_t i = 0; topic != nullptr && i < topic->partition_count(); ++i) {
       const auto* p = shard_.partitions.find_open({id, partition_id{i}});
       if (p == nullptr) continue;
-      const auto error = upload_status_of(*parts_, *p).last_error;
+      const auto status = upload_status_of(*parts_, *p);
+      const auto& error = status.last_error;
+      if (!error.empty() || is_upload_overdue(std::max(status.oldest_pending, status.recovery_point_overdue), interval))
+        out.delayed.add(topic->name());
       if (!error.empty() && ++out.store.failing_uploads == 1)
         out.store.upload_error = topic->name() + '-' + std::to_string(i) + ": " + error;
     }

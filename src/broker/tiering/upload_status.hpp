@@ -31,6 +31,11 @@ struct upload_status {
   std::int64_t delete_lag_segments = 0;
 };
 
+// An upload starts within 1.75 snapshot intervals. The margin covers its duration if the interval is short.
+constexpr bool is_upload_overdue(duration waited, duration snapshot_interval) noexcept {
+  return (waited - std::chrono::seconds(5)) / 2 > snapshot_interval;
+}
+
 // Computed from memory on each call, so the lag keeps growing while the store is down.
 upload_status upload_status_of(const tiering& tiers, const partition& p);
 

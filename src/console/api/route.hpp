@@ -25,8 +25,8 @@ struct api_call {
   std::string address = {};              // the caller's IP address
   std::vector<std::string> groups = {};  // the caller's, sorted
   bool is_read_only = false;
-  std::size_t memory_limit = 0;               // the most that one call can reserve when the console is otherwise idle
-  const std::size_t* sent_changes = nullptr;  // by `client`
+  std::size_t memory_limit = 0;         // the most that one call can reserve when the console is otherwise idle
+  std::size_t* sent_changes = nullptr;  // by `client`; a route resets it if it knows that none was applied
   list_query list = {};
   admin::omissions omitted = {};  // marks the response as partial
 };

@@ -87,7 +87,13 @@ admin::topic_restore preview_restore(api_call& call, const topic_path& path, con
 
 admin::topic_restore start_restore(api_call& call, const topic_path& path, const admin::topic_restore_order& order) {
   auto directory = admin::coordinators::in_node(call.client);
-  return admin::start_topic_restore(directory, path.topic, restore_order_in_base_units(order));
+  auto started = admin::attempt(
+      [&] { return admin::start_topic_restore(directory, path.topic, restore_order_in_base_units(order)); });
+  if (started) return std::move(*started);
+  // A cluster that is not ready rejects the restore before it creates the topic, so the caller can retry.
+  if (started.error().code == protocol::error_code::coordinator_load_in_progress && call.sent_changes != nullptr)
+    *call.sent_changes = 0;
+  throw admin::failure(started.error());
 }
 
 }  // namespace

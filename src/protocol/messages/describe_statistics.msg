@@ -119,5 +119,5 @@ response
     oldest_ms: int64 = -1
     has_deleted: boolean
     size_bytes: int64
-  # The catalog omits topics or groups that the caller may not describe. Set only with DESCRIBE on the cluster.
-  has_hidden_resources: boolean tag 2
+  # The catalog has all topics and groups: ACLs have excluded none. Set only with DESCRIBE on the cluster.
+  is_complete_catalog: boolean tag 2

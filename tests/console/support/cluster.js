@@ -69,7 +69,7 @@ export async function startCluster({ secured = false, args = [] } = {}) {
     },
     /** Only for a cluster that the test closes afterwards. */
     pause: (node) => command(`pause ${node}`),
-    misadvertise: (node) => command(`misadvertise ${node}`),
+    advertise: (node, port) => command(`advertise ${node} ${port}`),
     async close() {
       for (const child of clients) child.kill('SIGKILL');
       server.stdin.end();

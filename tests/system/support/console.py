@@ -6,7 +6,7 @@
         cluster.api(node=2, user='alice').delete('/topics/orders', status=403)
 
 `console.py serve` runs a cluster for the browser tests. It prints one line of JSON, executes `kill N`, `stop N`, `start N`,
-`pause N` and `misadvertise N` from standard input, and exits at EOF."""
+`pause N` and `advertise N PORT` from standard input, and exits at EOF."""
 import argparse
 import base64
 import collections
@@ -16,7 +16,6 @@ import json
 import pathlib
 import re
 import signal
-import socket
 import subprocess
 import sys
 import urllib.parse
@@ -209,14 +208,12 @@ class Consoles:
     def pause(self, node: int) -> None:
         self.brokers[node].process.send_signal(signal.SIGSTOP)
 
-    def misadvertise(self, node: int) -> None:
-        """Restarts the node with an advertised client port that this process reserves, and that refuses connections."""
+    def advertise(self, node: int, port: int) -> None:
+        """Restarts the node with another advertised client port."""
         broker = self.brokers[node]
-        self.reserved = socket.socket()
-        self.reserved.bind(('127.0.0.1', 0))
         inter_broker = re.findall(r'NODES://[\d.:]+', (broker.folder / 'server.properties').read_text())[0]
         self.stop(node)
-        broker.arguments += ['--override', f'advertised.listeners=CLIENTS://127.0.0.1:{self.reserved.getsockname()[1]},{inter_broker}']
+        broker.arguments += ['--override', f'advertised.listeners=CLIENTS://127.0.0.1:{port},{inter_broker}']
         broker.launch()
         wait_until(lambda: self.is_ready(node), 'the node to start')
 
@@ -243,9 +240,9 @@ def serve():
                           'librdkafka': PLAIN_CLIENT if cluster.secured else {},
                           'client_config': cluster.client_config(), 'cli': cluster.cli()}), flush=True)
         for line in sys.stdin:
-            command, node = line.split()
+            command, *numbers = line.split()
             {'kill': cluster.kill, 'stop': cluster.stop, 'start': cluster.start, 'pause': cluster.pause,
-             'misadvertise': cluster.misadvertise}[command](int(node))
+             'advertise': cluster.advertise}[command](*map(int, numbers))
             print(json.dumps({'ok': True}), flush=True)
 
 

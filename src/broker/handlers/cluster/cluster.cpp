@@ -142,6 +142,7 @@ task<> handle_describe_cluster(request_ptr r) {
   if (asked.unknown_tags.find(protocol::hidden_replicas_tag) != nullptr)
     co_return respond_with_hidden_replicas(*r, std::move(answer));
   if (!asks_for_addition(asked) || !may_see_addition(*r)) co_return r->respond(answer);
+  confirm_listener(*r);
   const auto report = co_await gather_activity(r->home());
   auto activity = to_message(report);
   add_host_facts(r->home().server().machine, activity);

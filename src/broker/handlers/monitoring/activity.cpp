@@ -19,6 +19,7 @@ activity_report report_of(shard_state& s) {
   const auto network = s.env.network();
   r.connections = s.connections.size();
   r.accepted = s.activity.accepted;
+  r.confirmed_listeners = s.activity.confirmed_listeners;
   r.received_bytes = network.received_bytes;
   r.sent_bytes = network.sent_bytes;
   for (std::int16_t key = 0; key < static_cast<std::int16_t>(request_times::api_keys); ++key)
@@ -89,7 +90,11 @@ task<activity_report> gather_activity(shard_state& shard) {
   for (const auto& feature : shard.features) feature->describe_node(sum);
   auto parts = co_await gather_from_shards(shard, [](shard_state& there) { return report_of(there); });
   for (auto& part : parts) {
-    if (part) sum.add(std::move(*part));
+    if (part) {
+      sum.add(std::move(*part));
+    } else {
+      sum.lacks_shards = true;
+    }
   }
   co_return sum;
 }
@@ -131,6 +136,9 @@ protocol::broker_activity to_message(const activity_report& report) {
   m.pauses = static_cast<std::int32_t>(report.pauses.size());
   if (!report.pauses.empty()) m.longest_pause_ms = to_ms(std::ranges::max(report.pauses));
   copy_store_problems(report.store, m);
+  m.has_upload_status = !report.lacks_shards;
+  for (const auto& topic : report.delayed.topics()) m.delayed_upload_topics.push_back(topic);
+  for (const auto& listener : report.confirmed_listeners) m.confirmed_listeners.push_back(listener);
   return m;
 }
 

@@ -47,8 +47,8 @@ task<> respond_with_statistics(request_ptr r, statistics_request query) {
       view->select();
       add_catalog(*view, response);
       // For a query by name, the flag would reveal whether that resource exists.
-      response.has_hidden_resources =
-          view->has_hidden_resources && response.may_describe_cluster && !view->query.topic && !view->query.group;
+      response.is_complete_catalog =
+          !view->has_hidden_resources && response.may_describe_cluster && !view->query.topic && !view->query.group;
     }
     response.lacks_offsets = view->lacks_offsets();
     response.release = view->server->version;

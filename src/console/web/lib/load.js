@@ -1,6 +1,6 @@
 // Data from the API with its loading, error and stale states.
 import { button } from './actions.js';
-import { ApiError, hooks, isAbort, messageOf, servingNode, session } from './api.js';
+import { ApiError, hooks, isAbort, messageOf, request, servingNode, session } from './api.js';
 import { h, patch } from './dom.js';
 import { sentence } from './format.js';
 import { emptyState, link, notice, prose } from './layout.js';
@@ -10,7 +10,8 @@ import { currentPage, href } from './route.js';
 
 const defaultPollMs = 5000;
 // A paused node accepts connections, so a request to it fails only at its timeout.
-const overdueMs = 10_000;
+const overdueMs = 8000;
+const probeTimeoutMs = 2000;
 
 export const loading = () => h('div', { class: 'loading', role: 'status', 'aria-label': 'Loading' });
 
@@ -37,6 +38,14 @@ export function errorState(error, retry) {
 /** @param {unknown} error */
 const isTransient = (error) => error instanceof ApiError && (!error.status || error.status >= 429);
 
+/** A slow request can be waiting for another node. The serving node handles `session` alone. */
+async function overdueCause() {
+  const responds = await request('GET', 'session', {}, undefined, AbortSignal.timeout(probeTimeoutMs))
+    .then(() => true, (error) => error instanceof ApiError && error.status > 0 && error.status < 500);
+  return responds ? `${servingNode()} responds, but the request is slow. It may be waiting for another node.`
+    : `${servingNode()} is not responding.`;
+}
+
 /**
  * Shows `render(await read())`, and patches it after each change and every `poll` milliseconds (0: no polling).
  * Create forms, charts, paged tables and nested loads once, outside `render`; `render` may include them.
@@ -60,8 +69,12 @@ export function load(read, render, { poll = defaultPollMs, fallback = (state) =>
     controller.abort();
     controller = new AbortController();
     const signal = AbortSignal.any([pageSignal, controller.signal]);
-    const overdue = setTimeout(() => loadedAt && !signal.aborted && showStale(`${servingNode()} is not responding.`),
-      overdueMs);
+    let isPending = true;
+    const overdue = setTimeout(async () => {
+      if (!loadedAt || signal.aborted) return;
+      const cause = await overdueCause();
+      if (isPending && !signal.aborted) showStale(cause);
+    }, overdueMs);
     try {
       const data = await read(signal);
       signal.throwIfAborted();
@@ -76,6 +89,7 @@ export function load(read, render, { poll = defaultPollMs, fallback = (state) =>
       // Each denied request is written to the server log.
       if (error instanceof ApiError && error.status === 403) return;
     } finally {
+      isPending = false;
       clearTimeout(overdue);
     }
     if (poll) schedule();
