@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """`jackdaw export` and `jackdaw apply` on three secured nodes, as docs/operations/manifests.md describes them."""
+import json
 import os
 import pathlib
 import shutil
@@ -12,6 +13,11 @@ from support.waiting import wait_until
 
 EXAMPLE = pathlib.Path(__file__).resolve().parents[3] / 'examples/manifest'
 DRIFT = 6
+ID = {'name': 'id', 'type': 'string'}
+
+
+def record(name, *fields):
+    return json.dumps({'type': 'record', 'name': name, 'fields': fields})
 
 
 class Manifests(unittest.TestCase):
@@ -52,6 +58,79 @@ class Manifests(unittest.TestCase):
         self.assertIn(old, path.read_text())
         path.write_text(path.read_text().replace(old, new))
 
+    def write(self, files):
+        """Replaces the manifest."""
+        shutil.rmtree(self.folder / 'kafka')
+        (self.folder / 'kafka').mkdir()
+        for name, text in files.items():
+            (self.folder / 'kafka' / name).write_text(text)
+
+    def test_an_edited_export_is_applied_and_exported_again(self):
+        self.apply()
+        self.jackdaw('topic', 'create', 'product-changelog')
+        wait_until(lambda: 'topic product-changelog' in self.jackdaw('export'))
+        shutil.rmtree(self.folder / 'kafka')
+        self.jackdaw('export', 'kafka')
+        self.edit('cluster.yaml', 'partitions: 6', 'partitions: 8')
+        self.edit('cluster.yaml', 'producer_byte_rate: 10485760', 'consumer_byte_rate: 1000')
+        edited = (self.folder / 'kafka/cluster.yaml').read_text()
+        (self.folder / 'kafka/prefixes.yaml').write_text('prefixes: [""]')
+        self.assertIn('partitions: 6 -> 8', self.jackdaw('apply', 'kafka', '--prune', status=DRIFT))
+        self.apply('--prune')
+        self.jackdaw('export', 'again')
+        self.assertEqual((self.folder / 'again/cluster.yaml').read_text(), edited)
+
+    def test_drift_that_apply_cannot_resolve(self):
+        self.apply()
+        self.jackdaw('topic', 'alter', 'orders', '--partitions', '7')
+        self.jackdaw('topic', 'create', 'orders.old', '--config', 'jackdaw.deletion.protection=true')
+        (self.folder / 'v2.json').write_text((EXAMPLE / 'order.schema.json').read_text().replace('"string"', '["string", "null"]'))
+        self.jackdaw('schema', 'register', 'orders-value', 'v2.json')
+        for text in ('partitions: 7 -> 6', '- topic orders.old', 'latest version: 2 -> 1'):
+            self.await_plan(text, '--prune')
+        self.assertIn('--execute would fail', self.jackdaw('apply', 'kafka', '--prune', status=DRIFT))
+        self.assertIn('nothing was changed', self.jackdaw('apply', 'kafka', '--prune', '--execute', '--yes', status=1))
+
+    def test_a_read_only_user_gets_the_plan(self):
+        self.write({'ci.yaml': '''
+            users: [{name: ci, passwordEnv: ORDERS_PASSWORD}]
+            acls: [{principal: ci, operations: [describe, describe_configs], cluster: true, topic: "*"}]'''})
+        self.apply()
+        admin = (self.folder / 'keys/admin.properties').read_text()
+        (self.folder / 'keys/ci.properties').write_text(
+            admin + '\nsasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username="ci" password="hunter2";')
+        self.login = '--config', 'keys/ci.properties'
+        shutil.copytree(EXAMPLE, self.folder / 'kafka', dirs_exist_ok=True)
+        self.await_plan('+ topic orders.dlq')
+        self.assertIn('the plan requires ALTER', self.jackdaw('apply', 'kafka', status=DRIFT))
+        self.assertIn('nothing was changed', self.jackdaw('apply', 'kafka', '--execute', status=1))
+
+    def test_topic_configs_change_before_the_cluster_default(self):
+        self.write({'a.yaml': '''
+            cluster: {configs: {log.retention.ms: 2d}}
+            topics: [{name: audit}, {name: state, configs: {cleanup.policy: compact}}]'''})
+        self.apply('--yes')
+        self.write({'a.yaml': '''
+            cluster: {configs: {log.retention.ms: 1d}}
+            topics: [{name: audit, configs: {retention.ms: 365d}}, {name: state, configs: {cleanup.policy: delete}}]'''})
+        self.apply('--yes')
+        self.assertRegex(self.jackdaw('export'), r'cleanup.policy: delete\n(?! +retention)')
+
+    def test_schemas_are_checked_as_they_will_be(self):
+        user = '{subject: a, file: a.avsc, references: [{name: Z, subject: z, version: 1}]}'
+        self.write({'a.yaml': f'schemas: [{user}, {{subject: z, file: z.avsc, compatibility: NONE}}]',
+                    'a.avsc': record('A', {'name': 'z', 'type': 'Z'}), 'z.avsc': record('Z')})
+        self.edit('a.yaml', 'version: 1', 'version: 2')
+        self.assertIn('neither exists nor is in the plan', self.jackdaw('apply', 'kafka', status=1))
+        self.edit('a.yaml', 'version: 2', 'version: 1')
+        self.apply()
+        self.write({'a.yaml': 'schemas: [{subject: z, file: z.avsc, compatibility: BACKWARD}]', 'z.avsc': record('Z', ID)})
+        self.assertRegex(self.jackdaw('apply', 'kafka', status=1), 'incompatible .* BACKWARD')
+        self.write({'a.yaml': '{prefixes: [z], schemas: []}'})
+        self.assertIn('subject a references it', self.jackdaw('apply', 'kafka', '--prune', status=1))
+        self.edit('a.yaml', '[z]', '[a, z]')
+        self.apply('--prune', '--yes')
+
     def test_apply_export_drift_and_prune(self):
         self.assertIn('+ topic orders.dlq', self.jackdaw('apply', 'kafka', status=DRIFT))
         self.assertIn('passwordEnv is not set', self.jackdaw('apply', 'kafka', '--execute', password='', status=2))
@@ -84,6 +163,9 @@ class Manifests(unittest.TestCase):
         self.edit('order.schema.json', '"boolean"', '["string", "null"]')
         self.apply()
         self.assertIn('partitions: 4\n  replicationFactor: 3', self.jackdaw('export'))
+        self.jackdaw('config', 'set', 'broker', 'default', 'jackdaw.min.replication.factor=3')
+        self.edit('orders.yaml', 'replicationFactor: 3', 'replicationFactor: 2')
+        wait_until(lambda: 'replicationFactor 2 is below' in self.run_jackdaw('apply', 'kafka').stderr)
 
 
 if __name__ == '__main__':
