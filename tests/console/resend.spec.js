@@ -70,6 +70,21 @@ test('resends a selection, then the rest, then nothing', async ({ page, ui, clus
   expect(await valuesOf(cluster, 'partly')).toEqual(numbered(3));
 });
 
+test('skips a record that was returned to the target topic as its original topic', async ({ page, ui, cluster }) => {
+  await createQueue(cluster, 'mixed', numbered(3));
+  await ui.open('#/topics/mixed.dlq/records');
+  await page.getByRole('row', { name: 'job-1' }).getByRole('checkbox').check();
+  await preview(page, 'Resend selected');
+  await resend(page);
+  await click(page, 'Resend all');
+  await dialogOf(page).getByLabel('Send to').selectOption('topic');
+  await dialogOf(page).getByLabel('Target topic').fill('mixed');
+  await click(dialogOf(page), 'Preview');
+  await expect(dialogOf(page).getByRole('row', { name: 'mixed 2' })).toBeVisible();
+  await resend(page);
+  expect(await valuesOf(cluster, 'mixed')).toEqual(numbered(3));
+});
+
 test('skips a record that was resent from its details', async ({ page, ui, cluster }) => {
   await createQueue(cluster, 'single', numbered(2));
   await ui.open('#/topics/single.dlq/records?record=0-1');

@@ -4,7 +4,7 @@
 // 2. Call resend_step without a token, with the preview's snapshot and the confirmed topics. This call writes nothing.
 // 3. Save each token, wait `wait_ms`, and call resend_step with it. After an exception, repeat the call.
 //
-// With `skips_resent`, the steps write nothing while another resend to the same destination is running.
+// With `skips_resent`, the steps write nothing while another resend of the same topic is running.
 // Every call must repeat the request's source, destination and options.
 #pragma once
 
@@ -90,5 +90,7 @@ resend_preview preview_resend(net::client& client, const resend_request& request
 // Follows the rules of resend_record, and keeps the offset order of each source partition.
 // failure_kind::unreachable is temporary. failure_kind::already_exists means that a topic was recreated.
 resend_progress resend_step(net::client& client, const resend_request& request, record_memory& memory);
+// Lets other resends of the topic start without waiting for this one's lease. The request's token remains valid.
+void pause_resend(net::client& client, const resend_request& request);
 
 }  // namespace jackdaw::admin

@@ -25,6 +25,7 @@ struct resend_candidates {
 struct resend_copies {
   std::vector<step_record> records;
   std::vector<offset> offsets;
+  std::set<offset> to_original_topic;
   std::vector<unsent_records> missing;
   std::deque<std::string> bytes;
   std::deque<std::vector<protocol::record_header>> headers;
@@ -46,6 +47,17 @@ std::size_t resend_copy_bytes(const protocol::record_view& record) {
   return record.size_bytes + record.headers.size() * sizeof(protocol::record_header);
 }
 
+constexpr std::string_view unleased_step_reason =
+    "A resend by Jackdaw 0.5.0 or an offset reset has changed the progress within this step, so the step's other "
+    "records "
+    "may also have been written.";
+
+std::string abandoned_step_reason(const std::string& topic, resend_position end) {
+  return "Another resend has not completed its step that ends at offset " + std::to_string(end.at.value() - 1) +
+         " of " + record_partition_name(topic, end.partition) +
+         ", so it may have written those records. If possible, resume that resend first.";
+}
+
 class resend_call {
  public:
   resend_call(net::client& client, resend_request request, record_memory& memory);
@@ -64,9 +76,15 @@ class resend_call {
   void survey(std::size_t limit, const record_taker& take);
   bool can_survey() const;
   resend_copies copy_batch();
-  void write_batch(resend_progress& out);
+  resend_overlap overlap_of(const resend_copies& copies);
+  resend_step_action claim_step(const resend_copies& copies, resend_progress& out);
+  void write_claimed_step(resend_copies copies, resend_step_action action, resend_progress& out);
+  void write_exclusively(resend_copies copies, resend_progress& out);
+  void write_batch(resend_copies copies, bool commits_progress, resend_progress& out);
+  void replan();
+  void report_gaps(resend_search_gaps& out);
   void begin_writing();
-  void write_and_plan(bool is_first, resend_progress& out);
+  void write_and_plan(resend_progress& out);
   void release_memory();
   void add_notice(std::optional<std::string> notice) {
     if (notice) gaps_.notices.push_back(std::move(*notice));
@@ -81,9 +99,12 @@ class resend_call {
   net::client& client_;
   resend_request request_;
   record_memory& memory_;
+  resend_lease_store leases_{client_, request_};
+  resend_history history_{client_, request_};
   resend_state state_;
   std::vector<unsent_records> skipped_;
   resend_search_gaps gaps_;
+  bool has_skipped_other_group_ = false;
   std::optional<net::client::clock::time_point> until_;  // set by the first survey, so that each call has one
 };
 
@@ -193,6 +214,9 @@ void resend_call::survey(std::size_t limit, const record_taker& take) {
       add_unsent(skipped_, {partition, record.offset, record.offset, topic.error().text});
     } else if (!topic) {
       skip(record.offset, topic.error().text);
+    } else if (request_.skips_resent && is_original_topic(*topic, record) &&
+               history_.is_in_other_group({partition, record.offset}, *topic)) {
+      has_skipped_other_group_ = true;
     } else if (resend_copy_bytes(record) > memory_.capacity() / 10) {
       skip(record.offset, "The record is too large to resend within the memory limit");
     } else if (!take(record, *topic)) {
@@ -220,6 +244,17 @@ bool resend_call::can_survey() const {
 void resend_call::release_memory() {
   using enum record_memory::purpose;
   for (const auto use : {fetching, decompressing, schemas, decoding}) memory_.shrink(use, 0);
+}
+
+void resend_call::report_gaps(resend_search_gaps& out) {
+  if (has_skipped_other_group_) {
+    add_notice("Skipped records that an earlier resend already wrote to their original topic. To resend them, " +
+               std::string(include_resent_advice) + '.');
+  }
+  for (const auto& group : history_.denied_groups())
+    add_notice("Cannot check all earlier resends, so records may be delivered twice. Grant READ on group '" + group +
+               "'.");
+  out = std::move(gaps_);
 }
 
 resend_preview resend_call::preview() {
@@ -250,7 +285,7 @@ resend_preview resend_call::preview() {
     out.destinations.push_back(std::move(destination));
   }
   for (const auto& name : hashed_topics) add_notice(check_key_hash(client_, name, memory_).warning);
-  static_cast<resend_search_gaps&>(out) = std::move(gaps_);
+  report_gaps(out);
   out.skipped = std::move(skipped_);
   if (!state_.ranges.empty()) out.next_token = encode_resend_state(state_);
   out.total_offsets = state_.total_offsets;
@@ -281,6 +316,7 @@ resend_copies resend_call::copy_batch() {
     added.content.timestamp = now;
     added.codec = origin.codec;
     copies.offsets.push_back(record.offset);
+    if (is_original_topic(*topic, record)) copies.to_original_topic.insert(record.offset);
     return true;
   };
   read_offsets(client_, wanted(partition, state_.batch.offsets), memory_, {visit, miss});
@@ -288,8 +324,7 @@ resend_copies resend_call::copy_batch() {
   return copies;
 }
 
-void resend_call::write_batch(resend_progress& out) {
-  auto copies = copy_batch();
+void resend_call::write_batch(resend_copies copies, bool commits_progress, resend_progress& out) {
   auto& batch = state_.batch;
   // Without the missing records, the others would get the sequence numbers of records that may have been written.
   write_result result{.next = *state_.writes,
@@ -319,7 +354,7 @@ void resend_call::write_batch(resend_progress& out) {
     if (std::ranges::count(batch.rejected, at) == 0) batch.rejected.push_back(at);
   }
   if (!out.rejected.empty()) note_unsent(batch.partition, out.rejected.front().first);
-  if (result.is_complete) add_notice(commit_resent_offsets(client_, request_, state_));
+  if (result.is_complete && commits_progress) add_notice(commit_resent_offsets(client_, request_, state_));
   state_.resent_records += static_cast<std::int64_t>(result.written);
   out.wait_ms = static_cast<std::int64_t>(result.written) * 1000 / request_.records_per_second;
   if (result.is_complete || batch.offsets.empty()) batch = {};
@@ -336,22 +371,100 @@ void resend_call::begin_writing() {
     // A preview has already reported the warnings that concern its records.
     if (request_.snapshot.empty()) add_notice(std::move(check.warning));
   }
+  if (!request_.skips_resent) return;
+  // After this commit, a missing lease shows that another program has replaced the offset.
+  if (!leases_.fetch()) leases_.commit({state_.writes->producer});
+  if (!request_.snapshot.empty()) add_notice(exclude_resent_offsets(client_, request_, state_.ranges));
 }
 
-void resend_call::write_and_plan(bool is_first, resend_progress& out) {
-  using enum resend_lease_action;
-  const bool has_lease = request_.skips_resent;
-  const auto action = has_lease ? update_resend_lease(client_, request_, *state_.writes, is_first) : proceed;
+resend_overlap resend_call::overlap_of(const resend_copies& copies) {
+  resend_history latest(client_, request_);
+  std::size_t count = 0;
+  for (std::size_t i = 0; i < copies.offsets.size(); ++i) {
+    const resend_position record{state_.batch.partition, copies.offsets[i]};
+    const auto& topic = state_.writes->topics[copies.records[i].topic].name;
+    if (latest.is_in_own_group(record) ||
+        (copies.to_original_topic.contains(record.at) && latest.is_in_other_group(record, topic)))
+      ++count;
+  }
+  if (count == 0) return resend_overlap::none;
+  return count == copies.offsets.size() ? resend_overlap::all : resend_overlap::some;
+}
+
+// Acquires the lease if necessary. If the result is `write` or `retry`, the lease records the step.
+resend_step_action resend_call::claim_step(const resend_copies& copies, resend_progress& out) {
+  using enum resend_step_action;
+  const auto own = state_.writes->producer;
+  const resend_position end{state_.batch.partition, state_.batch.offsets.back() + 1};
+  for (bool has_acquired = false;;) {
+    const auto before = leases_.fetch();
+    const auto overlap = overlap_of(copies);
+    // Every step changes the lease, so an unchanged lease shows that the overlap is still current.
+    const auto stored = leases_.fetch();
+    const auto now_ms = wall_clock_ms();
+    if (stored != before) return wait;
+    const auto action = decide_resend_step(stored, {own, end, overlap, request_.accepts_duplicates}, now_ms);
+    if (action == write || action == retry)
+      leases_.commit({own, now_ms + resend_writing_lease_ms, end, /*is_writing=*/true});
+    if (action == stop_abandoned) out.uncertain = abandoned_step_reason(request_.search.topic, stored->step_end);
+    if (action == stop_unleased) out.uncertain = unleased_step_reason;
+    if (action != acquire) return action;
+    if (std::exchange(has_acquired, true)) return wait;
+    resend_lease lease{own, now_ms + resend_idle_lease_ms};
+    if (stored && stored->holder == own) lease.step_end = stored->step_end;
+    leases_.acquire(lease);
+  }
+}
+
+// The new plan gets a new producer ID, because an earlier attempt can have used the old one's sequence numbers.
+void resend_call::replan() {
+  state_.discard_batch();
+  add_notice(exclude_resent_offsets(client_, request_, state_.ranges));
+  for (auto& topic : state_.writes->topics) topic.partitions.clear();
+  state_.writes = renew_writes(client_, *state_.writes);
+}
+
+void resend_call::write_claimed_step(resend_copies copies, resend_step_action action, resend_progress& out) {
   const auto holder = state_.writes->producer;
-  if (action != proceed && action != extend) out.wait_ms = resend_lease_wait_ms;
-  if (action == wait) return add_notice("Another resend to this destination started first, so this one waits for it.");
-  if (action == take_over) {
-    state_.discard_batch();
-    add_notice(exclude_resent_offsets(client_, request_, state_.ranges));
-  } else if (action == acquire && is_first) {
-    add_notice(exclude_resent_offsets(client_, request_, state_.ranges));
-  } else if ((action != acquire || request_.accepts_duplicates) && state_.batch.is_closed) {
-    write_batch(out);
+  const resend_position start{state_.batch.partition, state_.batch.offsets.front()};
+  const bool is_recorded = action != resend_step_action::repeat;
+  const bool has_one_topic = std::ranges::all_of(
+      copies.records, [&](const step_record& record) { return record.topic == copies.records.front().topic; });
+  const auto done = attempt([&] { write_batch(std::move(copies), is_recorded, out); });
+  if (!done) {
+    // The step has provably written nothing, so the next resend need not stop at it.
+    if (action == resend_step_action::write && has_one_topic &&
+        done.error().code == protocol::error_code::topic_authorization_failed)
+      leases_.cancel_step(holder, start);
+    throw failure(done.error());
+  }
+  if (is_recorded && state_.batch.offsets.empty())
+    leases_.complete_step(holder, wall_clock_ms() + resend_idle_lease_ms);
+}
+
+void resend_call::write_exclusively(resend_copies copies, resend_progress& out) {
+  const auto holder = state_.writes->producer;
+  // With missing records, write_batch writes nothing.
+  const auto action = copies.missing.empty() ? claim_step(copies, out) : resend_step_action::repeat;
+  if (action == resend_step_action::wait) {
+    out.wait_ms = resend_lease_wait_ms;
+    add_notice("Another resend of this topic started first, so this one waits for it.");
+  } else if (action == resend_step_action::replan) {
+    replan();
+  } else if (!out.uncertain) {
+    write_claimed_step(std::move(copies), action, out);
+  }
+  // The old producer has no unfinished step, or the caller has accepted its duplicates.
+  if (state_.writes->producer != holder) leases_.complete_step(holder, 0);
+}
+
+void resend_call::write_and_plan(resend_progress& out) {
+  if (state_.batch.is_closed) {
+    if (request_.skips_resent) {
+      write_exclusively(copy_batch(), out);
+    } else {
+      write_batch(copy_batch(), /*commits_progress=*/true, out);
+    }
     memory_.shrink(record_memory::results, 0);
   }
   while (can_survey()) {
@@ -362,10 +475,7 @@ void resend_call::write_and_plan(bool is_first, resend_progress& out) {
              return state_.batch.add({partition, record.offset}, bytes, state_.step_records);
            });
   }
-  const bool is_complete = state_.remaining_offsets() == 0;
-  if (!has_lease || (!is_complete && state_.writes->producer == holder)) return;
-  replace_resend_lease(client_, request_, holder,
-                       {state_.writes->producer, is_complete ? 0 : wall_clock_ms() + resend_lease_ms});
+  if (request_.skips_resent && state_.remaining_offsets() == 0) leases_.release(state_.writes->producer);
 }
 
 resend_progress resend_call::step() {
@@ -377,8 +487,8 @@ resend_progress resend_call::step() {
     throw usage("Invalid token: pass a preview's snapshot as the snapshot, and a resend's token as the token");
   // The preview of a finished queue has no topics to confirm.
   if (is_first && (!state_.ranges.empty() || request_.destination)) begin_writing();
-  if (state_.remaining_offsets() != 0) write_and_plan(is_first, out);
-  static_cast<resend_search_gaps&>(out) = std::move(gaps_);
+  if (state_.remaining_offsets() != 0) write_and_plan(out);
+  report_gaps(out);
   out.skipped = std::move(skipped_);
   out.resent_records = state_.resent_records;
   out.total_offsets = state_.total_offsets;
@@ -395,6 +505,12 @@ resend_preview preview_resend(net::client& client, const resend_request& request
 
 resend_progress resend_step(net::client& client, const resend_request& request, record_memory& memory) {
   return resend_call(client, request, memory).step();
+}
+
+void pause_resend(net::client& client, const resend_request& request) {
+  if (!request.skips_resent || request.token.empty()) return;
+  if (const auto writes = decode_resend_state(request.token).writes)
+    resend_lease_store(client, request).release(writes->producer);
 }
 
 }  // namespace jackdaw::admin

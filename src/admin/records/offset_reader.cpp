@@ -36,7 +36,7 @@ class offset_reader {
   const wanted_offsets& wanted_;
   record_memory& memory_;
   const offset_visitor& visitor_;
-  const net::topic_metadata& topic_;
+  net::topic_metadata topic_;  // a copy, because the visitor can use the client
   std::span<const offset> rest_;
   bounded_batch_reader reader_;
   std::int64_t batch_bytes_ = 0;

@@ -146,7 +146,7 @@ produce_outcome resend_record(net::client& client, const record_address& source,
                               record_memory& memory, const record_edits& edits) {
   const auto topic = target.topic.value_or(source.topic);
   produce_outcome sent;
-  bool is_original_topic = false;
+  bool is_returned = false;
   with_record(client, source, memory, [&](const protocol::record_view& record, const record_origin& origin) {
     if (target.expected_timestamp && *target.expected_timestamp != record.timestamp.value)
       throw failure(failure_kind::failed, "Another record is now at this offset. The topic may have been recreated.");
@@ -171,11 +171,10 @@ produce_outcome resend_record(net::client& client, const record_address& source,
         has_same_key ? original_partition_in(topic, source.topic, source.partition, record) : std::nullopt;
     // Without its codec, the record could exceed max.message.bytes.
     sent = place_one_record(client, topic, target.partition, original, copy, origin.codec, memory);
-    const auto letter = find_dead_letter_source(record);
-    is_original_topic = letter && letter->topic == topic;
+    is_returned = is_original_topic(topic, record);
   });
   const bool is_edited = edits.key || edits.value || edits.headers;
-  if (target.commits_progress && is_original_topic && !is_edited && !sent.unknown_because) {
+  if (target.commits_progress && is_returned && !is_edited && !sent.unknown_because) {
     if (const auto notice = commit_resent_record(client, source))
       sent.warning = sent.warning ? *sent.warning + ' ' + *notice : *notice;
   }

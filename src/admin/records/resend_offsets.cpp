@@ -5,7 +5,6 @@
 #include "jackdaw/protocol/messages/offset_commit.hpp"
 #include "jackdaw/protocol/messages/offset_fetch.hpp"
 #include "record_requests.hpp"
-#include "resent_offsets.hpp"
 
 namespace jackdaw::admin {
 namespace {
@@ -16,24 +15,25 @@ struct committed_resend {
 };
 using resent_by_partition = std::map<partition_id, committed_resend>;
 
-// Every topic has this partition. Its lease covers all partitions.
+// Every topic has this partition.
 constexpr partition_id resend_lease_partition{0};
 
-constexpr std::string_view include_resent_advice = "pass --include-resent or set skip_resent to false";
-
 // A topic name cannot contain a colon.
-std::string resend_group_of(const resend_request& request) {
-  return "jackdaw-resend." + request.search.topic + (request.destination ? ':' + *request.destination : "");
+std::string resend_group_to(const resend_request& request, const std::optional<std::string>& destination) {
+  return "jackdaw-resend." + request.search.topic + (destination ? ':' + *destination : "");
 }
+
+std::string resend_group_of(const resend_request& request) { return resend_group_to(request, request.destination); }
+
+std::string resend_lease_group(const resend_request& request) { return resend_group_to(request, std::nullopt); }
 
 coordinators resend_coordinators(net::client& client, const resend_request& request) {
   return request.is_in_node ? coordinators::in_node(client) : coordinators(client);
 }
 
 resent_by_partition fetch_resent_offsets(coordinators& directory, const resend_request& resend,
-                                         const std::set<partition_id>& partitions) {
+                                         const std::string& group, const std::set<partition_id>& partitions) {
   constexpr std::int16_t last_version_with_one_group = 7;
-  const auto group = resend_group_of(resend);
   protocol::offset_fetch_request request;
   request.group_id = group;
   auto& wanted = request.topics.emplace().emplace_back();
@@ -58,17 +58,12 @@ resent_by_partition fetch_resent_offsets(coordinators& directory, const resend_r
   return found;
 }
 
-committed_resend fetch_resend_lease(coordinators& directory, const resend_request& resend) {
-  return fetch_resent_offsets(directory, resend, {resend_lease_partition})[resend_lease_partition];
-}
-
 // Months can pass between incidents, but offsets.retention.minutes is 7 days by default. Version 4 is the last one in
 // which a commit specifies its own retention.
-void commit_resend_position(coordinators& directory, const resend_request& resend, partition_id id,
-                            committed_resend resent) {
+void commit_resend_position(coordinators& directory, const resend_request& resend, const std::string& group,
+                            partition_id id, committed_resend resent) {
   constexpr std::int16_t last_version_with_retention = 4;
   constexpr std::chrono::milliseconds retention = std::chrono::years{10};
-  const auto group = resend_group_of(resend);
   const auto metadata = (resent.lease ? resend_lease_prefix(*resent.lease) : "") +
                         resent.offsets.fit_metadata(resent_metadata_bytes_max - resend_lease_bytes_max);
   protocol::offset_commit_request request;
@@ -121,9 +116,8 @@ std::int64_t wanted_offset_count(const resend_request& request, const std::vecto
   return count;
 }
 
-failure untracked_resend(const resend_request& request, const failure& cause) {
-  failure why{cause.status, "Cannot track the resent records in group '" + resend_group_of(request) +
-                                "': " + std::string(cause.reason())};
+failure untracked_resend(const std::string& group, const failure& cause) {
+  failure why{cause.status, "Cannot track the resent records in group '" + group + "': " + std::string(cause.reason())};
   why.code = cause.code;
   if (cause.code == protocol::error_code::group_authorization_failed) why.text += ". Grant READ on the group";
   if (cause.status != failure_kind::unreachable)
@@ -158,8 +152,8 @@ std::optional<std::string> exclude_resent_offsets(net::client& client, const res
   std::set<partition_id> partitions;
   for (const auto& range : ranges) partitions.insert(range.partition);
   auto directory = resend_coordinators(client, request);
-  auto resent = attempt([&] { return fetch_resent_offsets(directory, request, partitions); });
-  if (!resent && request.skips_resent) throw untracked_resend(request, resent.error());
+  auto resent = attempt([&] { return fetch_resent_offsets(directory, request, resend_group_of(request), partitions); });
+  if (!resent && request.skips_resent) throw untracked_resend(resend_group_of(request), resent.error());
   if (!resent) return std::nullopt;
   std::vector<resend_range> remaining;
   for (const auto& range : ranges) {
@@ -188,13 +182,14 @@ std::optional<std::string> commit_resent_offsets(net::client& client, const rese
                                                  const resend_state& state) {
   const auto partition = state.batch.partition;
   auto directory = resend_coordinators(client, request);
+  const auto group = resend_group_of(request);
   const auto done = attempt([&] {
-    auto resent = fetch_resent_offsets(directory, request, {partition})[partition];
+    auto resent = fetch_resent_offsets(directory, request, group, {partition})[partition];
     add_written_batch(resent.offsets, request, state);
-    commit_resend_position(directory, request, partition, std::move(resent));
+    commit_resend_position(directory, request, group, partition, std::move(resent));
   });
   if (done) return std::nullopt;
-  if (request.skips_resent) throw untracked_resend(request, done.error());
+  if (request.skips_resent) throw untracked_resend(group, done.error());
   return "Cannot commit the progress, so the next resend may repeat records: " + std::string(done.error().reason());
 }
 
@@ -209,34 +204,66 @@ std::optional<std::string> commit_resent_record(net::client& node_client, const 
   return commit_resent_offsets(node_client, request, state);
 }
 
-resend_lease_action update_resend_lease(net::client& client, const resend_request& request, write_state& writes,
-                                        bool is_unused) {
-  auto directory = resend_coordinators(client, request);
-  const auto action = attempt([&] {
-    auto stored = fetch_resend_lease(directory, request);
-    auto decided = decide_resend_lease(stored.lease, writes.producer, wall_clock_ms());
-    if (decided == resend_lease_action::take_over && !is_unused) {
-      for (auto& topic : writes.topics) topic.partitions.clear();
-      writes = renew_writes(client, writes);
-      // The commit must follow its fetch immediately.
-      stored = fetch_resend_lease(directory, request);
-      decided = decide_resend_lease(stored.lease, writes.producer, wall_clock_ms());
+resend_history::resend_history(net::client& client, const resend_request& request)
+    : request_(request), directory_(resend_coordinators(client, request)) {}
+
+bool resend_history::is_in(const std::string& group, resend_position record) {
+  const std::pair key{group, record.partition};
+  if (!progress_.contains(key)) {
+    auto found = attempt([&] { return fetch_resent_offsets(directory_, request_, group, {record.partition}); });
+    if (!found) {
+      const bool is_denied = found.error().code == protocol::error_code::group_authorization_failed;
+      if (!is_denied || group == resend_group_of(request_)) throw untracked_resend(group, found.error());
+      denied_groups_.insert(group);
     }
-    if (decided == resend_lease_action::proceed || decided == resend_lease_action::wait) return decided;
-    stored.lease = resend_lease{writes.producer, wall_clock_ms() + resend_lease_ms};
-    commit_resend_position(directory, request, resend_lease_partition, std::move(stored));
-    return decided;
-  });
-  if (!action) throw untracked_resend(request, action.error());
-  return *action;
+    progress_[key] = found ? (*found)[record.partition].offsets : resent_offsets();
+  }
+  return progress_.at(key).remainder_of({record.at, record.at + 1}).empty();
 }
 
-void replace_resend_lease(net::client& client, const resend_request& request, producer_id own, resend_lease next) {
-  auto directory = resend_coordinators(client, request);
-  auto stored = fetch_resend_lease(directory, request);
-  if (!stored.lease || stored.lease->holder != own || *stored.lease == next) return;
-  stored.lease = next;
-  commit_resend_position(directory, request, resend_lease_partition, std::move(stored));
+bool resend_history::is_in_own_group(resend_position record) { return is_in(resend_group_of(request_), record); }
+
+bool resend_history::is_in_other_group(resend_position record, const std::string& original_topic) {
+  return is_in(resend_group_to(request_, request_.destination ? std::nullopt : std::optional(original_topic)), record);
+}
+
+resend_lease_store::resend_lease_store(net::client& client, const resend_request& request)
+    : request_(request), directory_(resend_coordinators(client, request)) {}
+
+std::optional<resend_lease> resend_lease_store::fetch() {
+  const auto group = resend_lease_group(request_);
+  auto found = attempt([&] { return fetch_resent_offsets(directory_, request_, group, {resend_lease_partition}); });
+  if (!found) throw untracked_resend(group, found.error());
+  auto& stored = (*found)[resend_lease_partition];
+  progress_ = std::move(stored.offsets);
+  return stored.lease;
+}
+
+void resend_lease_store::commit(const resend_lease& lease) {
+  const auto group = resend_lease_group(request_);
+  const auto done = attempt([&] {
+    commit_resend_position(directory_, request_, group, resend_lease_partition, {progress_, lease});
+  });
+  if (!done) throw untracked_resend(group, done.error());
+}
+
+void resend_lease_store::acquire(const resend_lease& lease) {
+  commit(lease);
+  const auto until = net::client::clock::now() + std::chrono::milliseconds(resend_lease_wait_ms);
+  while (net::client::clock::now() < until && !directory_.client().has_expired()) directory_.pause();
+}
+
+void resend_lease_store::complete_step(producer_id holder, std::int64_t expires_ms) {
+  if (const auto lease = fetch(); lease && lease->holder == holder) commit({holder, expires_ms, lease->step_end});
+}
+
+void resend_lease_store::cancel_step(producer_id holder, resend_position step_start) {
+  if (const auto lease = fetch(); lease && lease->holder == holder) commit({holder, 0, step_start});
+}
+
+void resend_lease_store::release(producer_id holder) {
+  if (const auto lease = fetch(); lease && lease->holder == holder && lease->expires_ms != 0)
+    commit({holder, 0, lease->step_end, lease->is_writing});
 }
 
 }  // namespace jackdaw::admin

@@ -1,10 +1,14 @@
 // Records what was resent to each destination, as the offsets of an ordinary consumer group.
 #pragma once
 
+#include "jackdaw/admin/groups.hpp"
 #include "resend_lease.hpp"
 #include "resend_plan.hpp"
+#include "resent_offsets.hpp"
 
 namespace jackdaw::admin {
+
+inline constexpr std::string_view include_resent_advice = "pass --include-resent or set skip_resent to false";
 
 // With `skips_resent`, removes what an earlier resend wrote from the ranges, and throws if that is unknown. Returns a
 // notice about any overlap.
@@ -17,11 +21,45 @@ std::optional<std::string> commit_resent_offsets(net::client& client, const rese
 // For a single dead-letter record that was written to its original topic. Returns a failure as a notice.
 std::optional<std::string> commit_resent_record(net::client& node_client, const record_address& source);
 
-// Commits the lease if the result requires that, which also checks that the caller can commit. A takeover replaces
-// `writes` with a new producer unless `is_unused`, so that a repeated call cannot continue its old plan as the holder.
-resend_lease_action update_resend_lease(net::client& client, const resend_request& request, write_state& writes,
-                                        bool is_unused);
-// Replaces the lease if `own` holds it.
-void replace_resend_lease(net::client& client, const resend_request& request, producer_id own, resend_lease next);
+// What other resends wrote. It reads each group's progress of a partition once, at the first use.
+class resend_history {
+ public:
+  resend_history(net::client& client, const resend_request& request);
+
+  bool is_in_own_group(resend_position record);
+  // A record reaches its original topic with or without an explicit destination, and each way has its own group.
+  bool is_in_other_group(resend_position record, const std::string& original_topic);
+  // The other groups that the caller is not authorized to read.
+  const std::set<std::string>& denied_groups() const noexcept { return denied_groups_; }
+
+ private:
+  bool is_in(const std::string& group, resend_position record);
+
+  const resend_request& request_;
+  coordinators directory_;
+  std::map<std::pair<std::string, partition_id>, resent_offsets> progress_;
+  std::set<std::string> denied_groups_;
+};
+
+// The lease of the source topic, for all destinations.
+class resend_lease_store {
+ public:
+  resend_lease_store(net::client& client, const resend_request& request);
+
+  std::optional<resend_lease> fetch();
+  // Keeps the progress of the last fetch, so it must follow that immediately.
+  void commit(const resend_lease& lease);
+  // Also waits until a competing commit has arrived.
+  void acquire(const resend_lease& lease);
+  // These do nothing unless `holder` has the lease.
+  void complete_step(producer_id holder, std::int64_t expires_ms);
+  void cancel_step(producer_id holder, resend_position step_start);
+  void release(producer_id holder);
+
+ private:
+  const resend_request& request_;
+  coordinators directory_;
+  resent_offsets progress_;
+};
 
 }  // namespace jackdaw::admin

@@ -57,6 +57,11 @@ outcome<std::string> resend_topic_of(const resend_request& request, const write_
   return {std::in_place, std::move(*topic)};
 }
 
+bool is_original_topic(const std::string& destination, const protocol::record_view& record) {
+  const auto letter = find_dead_letter_source(record);
+  return letter && letter->topic == destination;
+}
+
 std::optional<partition_id> original_partition_in(const std::string& destination, const std::string& source,
                                                   partition_id source_partition, const protocol::record_view& record) {
   if (destination == source) return source_partition;

@@ -15,6 +15,7 @@ std::vector<protocol::record_header> resent_headers(const protocol::record_view&
 // The destination topic, or why the record is skipped. `writes` is null in a preview, which allows every topic.
 outcome<std::string> resend_topic_of(const resend_request& request, const write_state* writes,
                                      const protocol::record_view& record, const record_origin& origin);
+bool is_original_topic(const std::string& destination, const protocol::record_view& record);
 // The partition of `destination` that a record of `source` came from, if that is known.
 std::optional<partition_id> original_partition_in(const std::string& destination, const std::string& source,
                                                   partition_id source_partition, const protocol::record_view& record);

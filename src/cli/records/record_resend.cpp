@@ -1,7 +1,6 @@
 // jackdaw record resend
 #include <boost/json/serialize.hpp>
 #include <charconv>
-#include <thread>
 
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/bulk_resend.hpp"
@@ -248,15 +247,18 @@ bool write_resend_steps(context& ctx, const resume_options& resume, state_file& 
     checkpoint.skipped += report_unsent("skipped", done.skipped);
     checkpoint.rejected += report_unsent("rejected", done.rejected);
     checkpoint.written = done.resent_records;
-    checkpoint.token = done.next_token.value_or("");
+    request.token = checkpoint.token = done.next_token.value_or("");
     checkpoint.is_complete = !done.next_token;
     return write_step_outcome{std::nullopt, done.wait_ms};
   };
   // The first step writes nothing. Its token holds the confirmed topics and offsets, which a resumed run needs.
   auto start = state.saved().value_or(write_checkpoint{});
-  if (!state.saved()) std::this_thread::sleep_for(std::chrono::milliseconds(step(start, false).wait_ms));
-  run_write_steps(ctx, state, resume, start, step);
-  return gaps.finish();
+  if (!state.saved()) step(start, false);
+  const auto done = attempt([&] { run_write_steps(ctx, state, resume, start, step); });
+  if (done) return gaps.finish();
+  // If this fails too, the lease expires.
+  if (done.error().status != exit_status::unreachable) (void)attempt([&] { pause_resend(ctx.client(), request); });
+  throw failure(done.error());
 }
 
 void run_record_resend(context& ctx, const resend_command_options& o) {

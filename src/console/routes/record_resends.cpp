@@ -42,7 +42,7 @@ std::vector<json_field> resend_source_fields() {
           field<T, bool>("remove_dead_letter_headers", &T::removes_dead_letter_headers),
           field<T, bool>("skip_resent", &T::skips_resent,
                          "Omits the records that an earlier resend wrote to the same destination. Requires READ on "
-                         "the group jackdaw-resend.TOPIC or jackdaw-resend.TOPIC:DESTINATION. Default: true"),
+                         "the group jackdaw-resend.TOPIC and on jackdaw-resend.TOPIC:DESTINATION. Default: true"),
           field<T, bool>("allow_uncommitted", &T::allows_uncommitted,
                          "Includes records of aborted and open transactions. A search also needs read_uncommitted.")};
 }

@@ -4,6 +4,7 @@ import base64
 import http.server
 import json
 import pathlib
+import signal
 import struct
 import subprocess
 import tempfile
@@ -14,6 +15,7 @@ import zlib
 
 from support.api import Connection
 from support.broker import BIN, Broker, free_port
+from support.waiting import wait_until
 
 OK, FAILED, USAGE, ALREADY_EXISTS = 0, 1, 2, 5
 
@@ -164,6 +166,17 @@ class Records(unittest.TestCase):
         self.assertIn('other arguments', self.jackdaw(*resend, '--text', '1', status=USAGE).stderr)
         for _ in range(2):
             self.assertEqual(self.rows(*resend), [{'written': 30, 'rejected': 0, 'skipped': 0, 'complete': True}])
+        self.assertEqual(self.contents(self.copy), self.contents(self.topic))
+
+    def test_an_interrupted_resend_releases_its_lease(self):
+        self.jackdaw('produce', self.topic, text=''.join(f'{n}\n' for n in range(30)))
+        resend = ('record', 'resend', self.topic, '--to', self.copy, '--yes')
+        with subprocess.Popen([*self.command, *resend, '--rate', '1'], stdout=subprocess.DEVNULL) as process:
+            try:
+                wait_until(lambda: self.contents(self.copy))
+            finally:
+                process.send_signal(signal.SIGINT)
+        self.assertNotIn('Another resend', self.jackdaw(*resend).stderr)
         self.assertEqual(self.contents(self.copy), self.contents(self.topic))
 
     def test_produce_and_import_follow_the_hash_of_the_existing_keys(self):

@@ -262,6 +262,11 @@ class Permissions(unittest.TestCase):
             done = alice.post('/topics/in/resend', {**body, 'token': start['next_token']})
             self.assertEqual((done['resent_records'], done['next_token']), (1, None))
             self.assertIn('Cannot commit', done['notices'][0])
+            cluster.jackdaw('acl', 'add', 'alice', 'read', '--group', 'jackdaw-resend.in')
+            cluster.jackdaw('acl', 'add', 'alice', 'read', '--group', 'jackdaw-resend.in:in')
+            for _ in range(2):   # a denied step wrote nothing, so the second resend does not wait for it
+                denied = {'search': {}, 'destination': 'in'}
+                alice.post('/topics/in/resend', {**denied, 'token': alice.post('/topics/in/resend', denied)['next_token']}, status=403)
             admin.post('/subjects/out-value/versions', {'schema': '"string"'})
             self.assertEqual(alice.post('/topics/out/records', {'value': 'x'}, status=400)['field'], 'value')
 

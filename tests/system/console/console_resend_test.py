@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Bulk resend through the admin API."""
+import time
 import unittest
 import zlib
 
@@ -177,6 +178,60 @@ class Resend(unittest.TestCase):
         self.assertEqual(offsets(accepted['skipped']), [0])
         self.finish('shrinking', body, accepted['next_token'])
         self.assertEqual(self.values('copy'), ['1', '2', '3'])
+
+    def queue(self, topic, values, configs=()):
+        """Returns the body of a resend from TOPIC.dlq to TOPIC."""
+        self.create(topic, configs=configs)
+        self.create(f'{topic}.dlq')
+        for value in values:
+            self.api.post(f'/topics/{topic}.dlq/records', {'value': value, 'headers': letter(topic)})
+        return {'search': {}, 'confirmed_topics': [topic]}
+
+    def test_progress_that_erased_the_lease_is_not_repeated(self):
+        body = {**self.queue('erased', 'abcdef'), 'records_per_second': 2}
+        token = self.step('erased.dlq', body)['next_token']
+        reset = ('group', 'reset', 'jackdaw-resend.erased.dlq', '-t', 'erased.dlq', '--execute', '--to-offset')
+        self.cluster.jackdaw(*reset, 1)   # commits without metadata, as 0.5.0 does
+        self.assertIn('0.5.0', self.step('erased.dlq', body, token)['uncertain'])
+        self.cluster.jackdaw(*reset, 4)
+        self.finish('erased.dlq', body, token)
+        self.assertEqual(self.values('erased'), list('ef'))
+
+    def test_an_unfinished_step_stops_another_resend_after_the_lease_expires(self):
+        body = self.queue('stalled', ['a', 'x' * 2000, 'b'], [('max.message.bytes', '1000')])
+        first, second = (self.step('stalled.dlq', body)['next_token'] for _ in range(2))
+        while not self.values('stalled'):
+            first = self.step('stalled.dlq', body, first)['next_token']
+        while not (waited := self.step('stalled.dlq', body, second))['uncertain']:
+            self.assertEqual(waited['next_token'], second)
+            time.sleep(waited['wait_ms'] / 1000)
+        self.assertIn('offset 2 of stalled.dlq-0', waited['uncertain'])
+        for token in (first, second):
+            self.finish('stalled.dlq', body, token)
+        self.assertEqual(self.values('stalled'), list('ab'))
+
+    def test_a_slow_client_writes_in_every_call(self):
+        body = {**self.queue('slow', 'ab'), 'records_per_second': 1}
+        step = self.step('slow.dlq', body, self.step('slow.dlq', body)['next_token'])
+        time.sleep(5.5)   # the lease expires
+        self.assertIsNone(self.step('slow.dlq', body, step['next_token'])['next_token'])
+        self.assertEqual(self.values('slow'), list('ab'))
+
+    def test_a_running_resend_skips_a_record_that_is_resent_alone(self):
+        body = {**self.queue('alone', 'abcd'), 'records_per_second': 2}
+        token = self.step('alone.dlq', body, self.step('alone.dlq', body)['next_token'])['next_token']
+        self.api.post('/topics/alone.dlq/records/0/3/resend', {'topic': 'alone'})
+        self.finish('alone.dlq', body, token)
+        self.assertEqual(self.values('alone'), list('abdc'))
+
+    def test_resends_with_and_without_a_destination_share_their_progress(self):
+        original = self.queue('both', 'abcd')
+        explicit = {'search': {}, 'destination': 'both'}
+        tokens = [self.step('both.dlq', body)['next_token'] for body in (original, explicit)]
+        self.finish('both.dlq', {'records': [{'partition': 0, 'offset': 1}], 'destination': 'both'})
+        for body, token in zip((original, explicit), tokens, strict=True):
+            self.finish('both.dlq', body, token)
+        self.assertEqual(self.values('both'), list('bacd'))
 
 
 if __name__ == '__main__':

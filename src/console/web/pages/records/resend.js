@@ -171,7 +171,7 @@ function optionFields({ search, selection, sample }) {
       field({ name: 'clean', label: 'Remove the dead-letter headers', type: 'checkbox', value: true })),
     field({
       name: 'skip', label: 'Skip records that were already resent', type: 'checkbox', value: true,
-      hint: 'Applies to earlier resends with the same "Send to" choice and target topic.',
+      hint: 'Applies to earlier resends to the same topic.',
     }),
     search.isolation_level === 'read_uncommitted' && field({
       name: 'uncommitted', label: 'Include records of aborted and open transactions', type: 'checkbox',
