@@ -6,7 +6,7 @@ const views = ['', 'topics', 'topics/shop.orders', 'topics/shop.orders/records',
   'groups/shop-analytics', 'schemas', 'schemas/shop.payments-value', 'security/users', 'security/acls',
   'security/explain', 'security/quotas', 'cluster/brokers', 'cluster/disks', 'cluster/quorum', 'cluster/reassignments',
   'cluster/brokers/1', 'cluster/transactions', 'cluster/production', 'links', 'events', 'security/audit', 'cluster/clients',
-  'topics/shop.orders/clients'];
+  'cluster/topic_usage', 'topics/shop.orders/clients'];
 
 const nameOf = (view) => view.replaceAll('/', '-') || 'overview';
 

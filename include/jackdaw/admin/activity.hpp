@@ -58,6 +58,7 @@ struct broker_activity {
   sick_brokers sick;
   std::int64_t file_descriptor_limit = 0;           // 0: not reported
   std::map<std::string, std::string> file_systems;  // by data directory; an empty type is unknown
+  std::vector<std::string> unsigned_token_listeners;  // with OAUTHBEARER, but without signing keys
 };
 
 // One look. Times are milliseconds of any steady clock.
@@ -85,6 +86,7 @@ struct top_sample {
   std::map<topic_partition, partition> partitions;
   std::map<std::string, group> groups;
   cluster_usage usage;
+  bool has_topic_filter = false;
 };
 
 // Lacks the brokers that do not support the request, or deny it.

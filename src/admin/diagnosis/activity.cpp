@@ -56,6 +56,7 @@ broker_activity to_sample(broker_id from, const protocol::broker_activity& m) {
   for (const auto& d : m.disks) copy_disk_problem(d, a.disks.emplace_back());
   a.file_descriptor_limit = m.file_descriptor_limit;
   for (const auto& f : m.file_systems) a.file_systems.emplace(f.directory, f.type);
+  for (const auto listener : m.unsigned_token_listeners) a.unsigned_token_listeners.emplace_back(listener);
   a.pauses = m.pauses;
   a.longest_pause_ms = m.longest_pause_ms;
   copy_store_problems(m, a.store);
@@ -137,16 +138,17 @@ top_sample sample_cluster(coordinators& directory, const sample_scope& scope) {
   sample_brokers(client.metadata(), out);
   std::vector<broker_id> ids;
   for (const auto& b : out.brokers) ids.push_back(b.id);
-  omissions ignored;
-  auto activity = read_activity(client, ids, ignored);
+  usage_scope wanted{.clients = true};
+  auto activity = read_activity(client, ids, wanted.unreachable);
+  const bool has_activity = !activity.empty();
   for (auto& b : out.brokers) {
     if (auto found = activity.extract(b.id)) b.activity = std::move(found.mapped());
   }
-  usage_scope wanted{.clients = true};
   for (const auto& [topic, selected] : scope.partitions) wanted.topics.push_back(topic);
-  // Without activity, the brokers are not Jackdaw or the caller lacks DESCRIBE on the cluster.
-  if (std::ranges::any_of(out.brokers, [](const auto& b) { return b.activity.has_value(); }))
-    out.usage = read_usage(client, wanted);
+  out.has_topic_filter = !wanted.topics.empty();
+  out.usage = read_usage(client, wanted);
+  // Apache Kafka reports neither, and needs no note for each broker.
+  if (!has_activity && out.usage.last_start_ms == 0) out.usage.omitted = wanted.unreachable;
   const auto partitions = sample_partitions(client.metadata(), scope, out);
   // Commits are read first, so that lag is never underestimated.
   sample_groups(directory, scope, out);

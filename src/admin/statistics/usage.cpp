@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
-#include "jackdaw/base/shell_words.hpp"
+#include "jackdaw/admin/usage_advice.hpp"
 #include "jackdaw/protocol/messages/broker_usage.hpp"
 #include "jackdaw/protocol/messages/describe_cluster.hpp"
 #include "jackdaw/protocol/messages/usage_query.hpp"
@@ -12,21 +12,23 @@
 namespace jackdaw::admin {
 namespace {
 
-constexpr std::int64_t suggested_request_percentage = 5;
-
 client_usage to_client_usage(const protocol::broker_usage::client_entry& entry) {
   client_usage out;
   out.principal = entry.principal;
   out.client_id = entry.client_id;
+  out.is_principal_total = entry.is_principal_total;
   out.is_truncated = entry.is_truncated;
   if (!entry.topic.empty()) out.topic = std::string(entry.topic);
   out.address = entry.address;
   if (entry.software_name != "unknown")
     out.software = std::string(entry.software_name) + ' ' + std::string(entry.software_version);
-  out.peak_bytes_in_per_second = out.bytes_in_per_second = entry.bytes_in_per_second;
-  out.peak_bytes_out_per_second = out.bytes_out_per_second = entry.bytes_out_per_second;
+  out.bytes_in_per_second = entry.bytes_in_per_second;
+  out.bytes_out_per_second = entry.bytes_out_per_second;
   out.requests_per_second = entry.requests_per_second;
   out.throttle_ms_per_second = entry.throttle_ms_per_second;
+  out.other_load_per_second = entry.other_load_per_second;
+  out.peak_record_bytes_in_per_second = entry.record_bytes_in_per_second;
+  out.peak_record_bytes_out_per_second = entry.record_bytes_out_per_second;
   out.has_written = entry.has_written;
   out.has_read = entry.has_read;
   out.last_seen_ms = entry.last_seen_ms;
@@ -36,8 +38,10 @@ client_usage to_client_usage(const protocol::broker_usage::client_entry& entry) 
 cluster_usage to_cluster_usage(broker_id broker, const protocol::broker_usage& message) {
   const auto known = [](std::int64_t ms) { return ms < 0 ? std::nullopt : std::optional(ms); };
   cluster_usage out;
-  for (const auto& entry : message.clients)
-    (entry.topic.empty() ? out.clients : out.by_topic).push_back(to_client_usage(entry));
+  for (const auto& entry : message.clients) {
+    auto& totals = entry.is_principal_total ? out.principals : out.clients;
+    (entry.topic.empty() ? totals : out.by_topic).push_back(to_client_usage(entry));
+  }
   for (const auto& entry : message.topics)
     out.last_use[std::string(entry.topic)] = {known(entry.last_write_ms), known(entry.last_read_ms)};
   out.max_error_per_second = message.max_error_per_second;
@@ -57,8 +61,11 @@ void add_client_usage(client_usage& sum, client_usage more) {
   sum.bytes_out_per_second += more.bytes_out_per_second;
   sum.requests_per_second += more.requests_per_second;
   sum.throttle_ms_per_second += more.throttle_ms_per_second;
-  sum.peak_bytes_in_per_second = std::max(sum.peak_bytes_in_per_second, more.peak_bytes_in_per_second);
-  sum.peak_bytes_out_per_second = std::max(sum.peak_bytes_out_per_second, more.peak_bytes_out_per_second);
+  sum.other_load_per_second += more.other_load_per_second;
+  sum.peak_record_bytes_in_per_second =
+      std::max(sum.peak_record_bytes_in_per_second, more.peak_record_bytes_in_per_second);
+  sum.peak_record_bytes_out_per_second =
+      std::max(sum.peak_record_bytes_out_per_second, more.peak_record_bytes_out_per_second);
   sum.has_written |= more.has_written;
   sum.has_read |= more.has_read;
   if (more.last_seen_ms <= sum.last_seen_ms) return;
@@ -94,11 +101,6 @@ void add_busiest_topics(cluster_usage& usage) {
   }
 }
 
-// A command line cannot show control characters.
-bool is_typable_name(std::string_view name) {
-  return !name.empty() && std::ranges::none_of(name, [](unsigned char c) { return c < 0x20 || c == 0x7f; });
-}
-
 }  // namespace
 
 double client_usage::load() const noexcept {
@@ -108,6 +110,7 @@ double client_usage::load() const noexcept {
 cluster_usage merge_usage(std::vector<cluster_usage> brokers) {
   cluster_usage sum;
   for (auto& broker : brokers) {
+    std::ranges::move(broker.principals, std::back_inserter(sum.principals));
     std::ranges::move(broker.clients, std::back_inserter(sum.clients));
     std::ranges::move(broker.by_topic, std::back_inserter(sum.by_topic));
     std::ranges::move(broker.omitted, std::back_inserter(sum.omitted));
@@ -120,9 +123,11 @@ cluster_usage merge_usage(std::vector<cluster_usage> brokers) {
       latest = {std::max(latest.write_ms, use.write_ms), std::max(latest.read_ms, use.read_ms)};
     }
   }
+  sum.principals = merge_clients(std::move(sum.principals));
   sum.clients = merge_clients(std::move(sum.clients));
   sum.by_topic = merge_clients(std::move(sum.by_topic));
   add_busiest_topics(sum);
+  suggest_quotas(sum);
   return sum;
 }
 
@@ -139,8 +144,11 @@ cluster_usage read_usage(net::client& client, const usage_scope& scope) {
   const auto make = [&request](broker_id, std::int16_t) { return request; };
 
   std::vector<broker_id> brokers;
-  for (const auto& broker : client.metadata().brokers()) brokers.push_back(broker.id);
+  for (const auto& broker : client.metadata().brokers()) {
+    if (std::ranges::count(scope.unreachable, broker.id, &omission::node) == 0) brokers.push_back(broker.id);
+  }
   cluster_usage missing;
+  missing.omitted = scope.unreachable;
   std::vector<cluster_usage> reports;
   for (const auto& [broker, response] :
        fan_out<protocol::describe_cluster_response>(client, brokers, make, missing.omitted)) {
@@ -175,33 +183,20 @@ std::optional<std::int64_t> observed_since_ms(const cluster_usage& usage, const 
   return usage.last_start_ms;
 }
 
-std::optional<quota_suggestion> suggest_quota(const client_usage& client) {
-  quota_suggestion out;
-  out.user = client.principal.substr(client.principal.find(':') + 1);
-  if (is_typable_name(client.client_id)) out.client_id = client.client_id;
-  // Without authentication, a quota for the user alone would throttle every client.
-  if (client.is_truncated || !is_typable_name(out.user) || (!out.client_id && out.user == "ANONYMOUS"))
-    return std::nullopt;
-  if (!client.has_written && !client.has_read) {
-    out.quota = "request_percentage";
-    out.value = suggested_request_percentage;
-    return out;
+std::vector<topic_use> list_topic_use(net::client& client, std::vector<std::string> topics, bool with_internal,
+                                      omissions& omitted) {
+  const usage_scope scope{.last_use = true, .topics = std::move(topics)};
+  auto report = read_usage(client, scope);
+  omitted.insert(omitted.end(), report.omitted.begin(), report.omitted.end());
+  std::vector<topic_use> out;
+  for (const auto& [name, topic] : client.metadata().topics()) {
+    const bool is_selected =
+        scope.topics.empty() ? with_internal || !topic.is_internal : std::ranges::count(scope.topics, name) != 0;
+    if (!is_selected) continue;
+    const auto& last = report.last_use[name];
+    out.push_back({name, std::ssize(topic.partitions), last.write_ms, last.read_ms, observed_since_ms(report, topic)});
   }
-  const bool is_producer =
-      client.has_written && (!client.has_read || client.bytes_in_per_second >= client.bytes_out_per_second);
-  const double rate = is_producer ? client.peak_bytes_in_per_second : client.peak_bytes_out_per_second;
-  out.quota = is_producer ? "producer_byte_rate" : "consumer_byte_rate";
-  out.value = std::max<std::int64_t>(static_cast<std::int64_t>(rate / 2 / 1024), 1) * 1024;
   return out;
-}
-
-std::string quota_command(const quota_suggestion& suggestion) {
-  // With '=', a name that starts with '-' is not taken for an option.
-  std::string command = "jackdaw quota set --user=" + word_for_shell(suggestion.user);
-  if (suggestion.client_id) command += " --client-id=" + word_for_shell(*suggestion.client_id);
-  const bool is_bytes = suggestion.quota.ends_with("byte_rate");
-  return command + ' ' + suggestion.quota + '=' +
-         (is_bytes ? std::to_string(suggestion.value / 1024) + 'K' : std::to_string(suggestion.value));
 }
 
 }  // namespace jackdaw::admin

@@ -58,8 +58,7 @@ struct connection {
   time_point disk_throttled_until{};  // the delays of pipelined Produce requests add up here
   time_point opened{};
   time_point metadata_requested{};
-  usage_hint client_usage{};
-  usage_hint topic_usage{};
+  usage_hints usage{};
 };
 
 }  // namespace jackdaw::broker

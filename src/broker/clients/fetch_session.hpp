@@ -77,6 +77,7 @@ class fetch_session {
   bool had_late_read = false;  // a read returned after its fetch had been completed
   duration linger{};           // jackdaw.replica.linger.ms for a follower, else zero
   time_point records_sent_at{};
+  time_point next_usage_report{};
   std::set<shard_id> owners;  // the shards that may have its cursors
 
   // ---- partitions. References to entries are valid until the next put().

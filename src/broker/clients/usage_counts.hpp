@@ -14,6 +14,13 @@ struct usage_hint {
   std::uint32_t slot = UINT32_MAX;
 };
 
+struct usage_hints {
+  usage_hint principal;
+  usage_hint client;
+  usage_hint topic;
+};
+
+// Both counts are 0 for a consumer that received no records.
 struct topic_bytes {
   uuid topic;
   std::uint64_t in = 0;

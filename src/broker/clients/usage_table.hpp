@@ -11,10 +11,8 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
-#include <memory>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <vector>
 
 #include "jackdaw/base/time.hpp"
@@ -28,6 +26,10 @@ struct usage_counts {
   std::uint64_t bytes_out = 0;
   std::uint64_t requests = 0;
   std::uint64_t throttle_ms = 0;
+  // Byte rate quotas limit only records.
+  std::uint64_t record_bytes_in = 0;
+  std::uint64_t record_bytes_out = 0;
+  std::uint64_t other_load = 0;  // of requests that transferred no records
 
   std::uint64_t load() const noexcept { return bytes_in + bytes_out + requests * protocol::load_per_request; }
   usage_counts& operator+=(const usage_counts& more) noexcept {
@@ -35,6 +37,9 @@ struct usage_counts {
     bytes_out += more.bytes_out;
     requests += more.requests;
     throttle_ms += more.throttle_ms;
+    record_bytes_in += more.record_bytes_in;
+    record_bytes_out += more.record_bytes_out;
+    other_load += more.other_load;
     return *this;
   }
 };
@@ -65,8 +70,9 @@ struct usage_entry {
   std::string software_version;
   usage_counts current;
   usage_counts previous;
-  bool has_bytes_in = false;  // in any window
-  bool has_bytes_out = false;
+  // In any window. Meaningful only with a topic, where every request is a write or a read.
+  bool has_written = false;
+  bool has_read = false;
   time_point last_seen{};
 
   usage_key key() const noexcept { return {principal, client_id, topic}; }
@@ -94,31 +100,38 @@ class usage_table {
   struct slot {
     usage_entry entry;
     std::uint64_t rank = 0;
+    std::size_t hash = 0;
     bool is_used = false;
   };
-  struct key_hash {
-    std::size_t operator()(const usage_key& key) const noexcept;
-  };
+  static constexpr std::uint32_t no_slot = UINT32_MAX;
 
   void start_window(time_point now);
   std::uint32_t find_or_insert(const usage_key& key, const usage_source& source);
+  std::uint32_t& bucket_of(const usage_key& key, std::size_t hash) noexcept;
   std::uint32_t take_slot();
   void evict_lower_half();
 
   std::size_t capacity_;
-  std::vector<std::unique_ptr<slot>> slots_;  // stable, because the index has views of their strings
+  std::vector<slot> slots_;
   std::vector<std::uint32_t> free_;
-  std::unordered_map<usage_key, std::uint32_t, key_hash> index_;
+  // Linear probing, rebuilt after each eviction, so that a stream of new clients allocates nothing.
+  std::vector<std::uint32_t> index_;
   time_point window_end_{};
   std::uint64_t evicted_rank_ = 0;
   std::uint64_t previous_evicted_rank_ = 0;
 };
 
-// Totals have their own table, so that a client that spreads its load over many topics is still found.
+// Totals have their own tables. They find a client that spreads its load over many topics, and a principal that spreads
+// its load over many client IDs.
 struct shard_usage {
+  usage_table principals;
   usage_table clients;
   usage_table topics;
   time_point started{};
+
+  // Counts one request. The record bytes in `total` are taken from `by_topic`.
+  void count(const usage_key& client, const usage_source& source, usage_counts total, request_topics& by_topic,
+             time_point now, usage_hints& hints);
 };
 
 }  // namespace jackdaw::broker

@@ -156,15 +156,11 @@ void request::count_usage(broker::connection& from, const reply& r) {
   if (is_exempt_ || skips_activity_ || !came_directly()) return;
   if (from.login && !from.login->is_in()) return;
   const usage_source source{from.info.peer_address, from.software_name, from.software_version};
-  const std::string_view name = from.from->name;
-  const auto now = shard_->now.steady;
-  const auto throttled = static_cast<std::uint64_t>(throttle_ms_);
-  auto& usage = shard_->usage;
-  usage.clients.add({name, client_id()}, source, {frame_bytes_, r.size_bytes(), 1, throttled}, now, from.client_usage);
-  topics_.for_each([&](const topic_bytes& bytes) {
-    usage.topics.add({name, client_id(), bytes.topic}, source, {bytes.in, bytes.out, 1, throttled}, now,
-                     from.topic_usage);
-  });
+  const usage_counts counts{.bytes_in = frame_bytes_,
+                            .bytes_out = r.size_bytes(),
+                            .requests = 1,
+                            .throttle_ms = static_cast<std::uint64_t>(throttle_ms_)};
+  shard_->usage.count({from.from->name, client_id()}, source, counts, topics_, shard_->now.steady, from.usage);
 }
 
 void request::log_answer(const broker::connection& from, const reply& r) const {

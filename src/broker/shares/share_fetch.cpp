@@ -301,7 +301,7 @@ void share_fetch::add_row(const partition_key& key, row& found) {
   std::int64_t acquired = 0;
   for (const auto& a : found.acquired) acquired += a.last - a.first + 1;
   r_->home().partitions.count_sent(key.topic_id, found.records.size, acquired);
-  if (found.records.size != 0) r_->count_topic({.topic = key.topic_id, .out = found.records.size});
+  if (found.error == error_code::none) r_->count_topic({.topic = key.topic_id, .out = found.records.size});
   if (found.records.size != 0) slices_.push_back(std::move(found.records));
   const auto* from = r_->client();
   if (from != nullptr && (is_about_leader(found.error) || is_about_leader(found.ack_error)))

@@ -3,6 +3,7 @@
 #include <cmath>
 
 #include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/usage_advice.hpp"
 #include "kit/admin_names.hpp"
 #include "kit/client_table.hpp"
 #include "kit/listing.hpp"
@@ -16,7 +17,7 @@ constexpr std::size_t header_lines = 2;   // the title and an empty line
 constexpr std::size_t section_lines = 2;  // a table's head and the empty line behind it
 constexpr std::size_t slowest_shown = 10;
 constexpr std::size_t clients_shown = 10;
-constexpr double least_load_to_throttle = 16 * 1024;  // above that of `top` itself
+constexpr std::size_t principals_shown = 5;
 
 cell shown(const rate& r, bool with_sign = false) {
   if (!r) return {};
@@ -149,12 +150,29 @@ std::string headline(const top_view& v, const std::string& title) {
 // The lines below the clients. The terminal may wrap them, because a truncated command would be wrong.
 std::vector<std::string> client_notes(const top_view& v) {
   std::vector<std::string> notes;
-  for (const auto& omitted : v.without_clients)
+  if (v.usage.are_clients_denied) notes.emplace_back("Listing clients requires DESCRIBE on the cluster.");
+  for (const auto& omitted : v.usage.omitted)
     notes.push_back("Clients of broker " + std::to_string(omitted.node.value()) + " are missing: " + omitted.reason);
-  if (v.clients.empty() || v.clients.front().load() < least_load_to_throttle) return notes;
-  if (const auto suggestion = suggest_quota(v.clients.front()))
-    notes.push_back("To throttle the first client: " + quota_command(*suggestion));
+  if (v.usage_warning) notes.push_back(*v.usage_warning);
+  const auto& principal = v.distributed_load;
+  if (principal) {
+    notes.emplace_back("The first principal's load is spread over several client IDs.");
+    if (principal->suggested_quota)
+      notes.push_back("To throttle the first principal: " + quota_command(*principal->suggested_quota));
+  }
+  if (v.usage.clients.empty()) return notes;
+  const auto& first = v.usage.clients.front();
+  // Throttling so small a part of the load would only hurt that client.
+  if (!first.suggested_quota || (principal && first.load() < principal->load() / 10)) return notes;
+  const std::string target = first.suggested_quota->client_id ? "the first client" : "the first client's principal";
+  notes.push_back("To throttle " + target + ": " + quota_command(*first.suggested_quota));
   return notes;
+}
+
+// The total of a single principal adds little to the list of its clients.
+std::size_t principal_rows(const top_view& v) {
+  const auto count = v.usage.principals.size();
+  return count > 1 || v.distributed_load || v.usage_warning ? std::min(count, principals_shown) : 0;
 }
 
 // How many rows each list gets: as many as it has, the longest cut first.
@@ -194,10 +212,11 @@ std::string to_screen(const top_view& view, const std::string& title, bool with_
     notes += note + '\n';
     note_lines += 1 + (width == 0 ? 0 : display_width(note) / width);
   }
-  const auto rows = share_rows({view.brokers.size(), with_partitions ? view.partitions.size() : view.topics.size(),
-                                view.groups.size(), view.lags.size(), std::min(view.slowest.size(), slowest_shown),
-                                scarce.size(), std::min(view.clients.size(), clients_shown)},
-                               height > note_lines ? height - note_lines : height);
+  const auto rows =
+      share_rows({view.brokers.size(), with_partitions ? view.partitions.size() : view.topics.size(),
+                  view.groups.size(), view.lags.size(), std::min(view.slowest.size(), slowest_shown), scarce.size(),
+                  principal_rows(view), std::min(view.usage.clients.size(), clients_shown)},
+                 height > note_lines ? height - note_lines : height);
   std::string head = headline(view, title);
   if (width != 0 && display_width(head) > width) head.resize(width);
   std::string out = head + '\n';
@@ -208,7 +227,8 @@ std::string to_screen(const top_view& view, const std::string& title, bool with_
                          table_of(lag_fields(), view.lags, false, rows[3]),
                          table_of(slow_fields(), view.slowest, false, rows[4]),
                          table_of(memory_fields(), scarce, false, rows[5]),
-                         table_of(client_usage_fields(), view.clients, false, rows[6])};
+                         table_of(principal_usage_fields(), view.usage.principals, false, rows[6]),
+                         table_of(client_usage_fields(), view.usage.clients, false, rows[7])};
   std::size_t lines = 1;
   for (const table& list : lists) {
     if (list.empty()) continue;
@@ -245,9 +265,10 @@ void print(protocol::json_printer& out, const top_view& v) {
   list("apis", api_fields(), v.apis);
   list("slowest_requests", slow_fields(), v.slowest);
   list("memory", memory_fields(), v.memory);
-  list("clients", client_usage_fields(), v.clients);
-  value("clients_max_error_per_s", v.client_error);
-  value("clients_are_partial", !v.without_clients.empty());
+  list("principals", principal_usage_fields(), v.usage.principals);
+  list("clients", client_usage_fields(), v.usage.clients);
+  value("clients_max_error_per_s", v.usage.max_error_per_second);
+  value("clients_are_partial", v.usage.are_clients_denied || !v.usage.omitted.empty() || v.usage_warning.has_value());
   out.end_object();
 }
 

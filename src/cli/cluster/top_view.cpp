@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "jackdaw/admin/usage_advice.hpp"
 #include "jackdaw/protocol/apis.hpp"
 
 namespace jackdaw::cli {
@@ -46,13 +47,20 @@ class top_view_builder {
  private:
   rate change(std::int64_t from, std::int64_t to) const { return per_second(to - from, now_.at_ms - before_->at_ms); }
 
-  // A sample of selected topics has no totals.
   void add_clients() {
-    const auto& report = now_.usage;
-    out_.clients = report.clients.empty() ? report.by_topic : report.clients;
-    std::erase_if(out_.clients, [](const client_usage& c) { return c.load() <= 0; });
-    out_.client_error = report.max_error_per_second;
-    out_.without_clients = report.omitted;
+    auto& shown = out_.usage = now_.usage;
+    if (now_.has_topic_filter) shown.clients = shown.by_topic;
+    const auto is_idle = [](const client_usage& c) { return c.load() <= 0; };
+    std::erase_if(shown.clients, is_idle);
+    std::erase_if(shown.principals, is_idle);
+    std::set<std::string_view> listed;
+    for (const auto& client : shown.clients) listed.insert(client.principal);
+    if (now_.has_topic_filter)
+      std::erase_if(shown.principals, [&listed](const client_usage& p) { return !listed.contains(p.principal); });
+    const auto* principal = find_distributed_load(now_.usage);
+    if (principal != nullptr && (!now_.has_topic_filter || listed.contains(principal->principal)))
+      out_.distributed_load = *principal;
+    out_.usage_warning = usage_accuracy_warning(now_.usage);
   }
 
   void look_at(const top_sample::broker& b) {

@@ -89,9 +89,9 @@ struct top_view {
   std::vector<api> apis;              // by broker, then the busiest first
   std::vector<slow_request> slowest;  // the slowest first
   std::vector<budget> memory;         // by broker
-  std::vector<client_usage> clients;  // the active ones, the heaviest first
-  double client_error = 0;            // see cluster_usage::max_error_per_second
-  omissions without_clients;
+  cluster_usage usage;                // only the active clients, and those of the selected topics
+  std::optional<client_usage> distributed_load;
+  std::optional<std::string> usage_warning;
 };
 
 // "Fetch", or the key's number.

@@ -1,6 +1,7 @@
 #include "client_table.hpp"
 
 #include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/usage_advice.hpp"
 
 namespace jackdaw::cli {
 namespace {
@@ -19,8 +20,7 @@ cell printable_client_name(std::string name) {
 }
 
 cell quota_command_of(const client_usage& client) {
-  const auto suggestion = suggest_quota(client);
-  return suggestion ? cell{quota_command(*suggestion)} : cell{};
+  return client.suggested_quota ? cell{quota_command(*client.suggested_quota)} : cell{};
 }
 
 }  // namespace
@@ -43,6 +43,15 @@ listing<client_usage> client_usage_fields() {
           {"", "has_read", [](row r) { return r.has_read; }},
           {"", "last_seen_ms", [](row r) { return r.last_seen_ms; }},
           {"", "quota_command", quota_command_of}};
+}
+
+listing<client_usage> principal_usage_fields() {
+  auto fields = client_usage_fields();
+  std::erase_if(fields, [](const auto& f) {
+    return f.title == "client_id" || f.key == "client_id" || f.key == "topic" || f.key.starts_with("has_");
+  });
+  fields.front().title = "total_of_principal";
+  return fields;
 }
 
 }  // namespace jackdaw::cli

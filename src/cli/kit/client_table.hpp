@@ -8,5 +8,6 @@
 namespace jackdaw::cli {
 
 listing<client_usage> client_usage_fields();
+listing<client_usage> principal_usage_fields();
 
 }  // namespace jackdaw::cli

@@ -1,6 +1,7 @@
 // jackdaw topic clients, and topic list --usage
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/offsets.hpp"
+#include "jackdaw/admin/usage_advice.hpp"
 #include "kit/client_table.hpp"
 #include "topic.hpp"
 
@@ -11,8 +12,8 @@ struct topic_clients_options {
   std::string name;
 };
 
-void note_usage_omissions(context& ctx, const cluster_usage& report) {
-  for (const auto& omitted : report.omitted)
+void note_usage_omissions(context& ctx, const omissions& all) {
+  for (const auto& omitted : all)
     ctx.note("no usage report from broker " + std::to_string(omitted.node.value()) + ": " + omitted.reason);
 }
 
@@ -23,7 +24,8 @@ std::string topic_role_of(const client_usage& client) {
 void list_topic_clients(context& ctx, const topic_clients_options& o) {
   find_topic(ctx.client(), o.name);
   const auto report = read_clients(ctx.client(), {o.name});
-  note_usage_omissions(ctx, report);
+  note_usage_omissions(ctx, report.omitted);
+  if (const auto warning = usage_accuracy_warning(report)) ctx.note(*warning);
   auto fields = client_usage_fields();
   std::ranges::find(fields, "topic", &listed_field<client_usage>::key)->title.clear();
   fields.insert(fields.begin(), {"role", "", topic_role_of});
@@ -42,22 +44,18 @@ std::string last_use_text(std::optional<std::int64_t> last_ms, std::optional<std
 }  // namespace
 
 void print_topic_usage(context& ctx, bool with_internal) {
-  auto& client = ctx.client();
-  auto report = read_usage(client, {.last_use = true});
-  note_usage_omissions(ctx, report);
+  omissions omitted;
+  const auto topics = list_topic_use(ctx.client(), {}, with_internal, omitted);
+  note_usage_omissions(ctx, omitted);
   const auto time = [](std::optional<std::int64_t> ms) { return ms ? cell{*ms} : cell{}; };
   table rows = ctx.is_json()
                    ? table({{"topic"}, {"partitions"}, {"last_write_ms"}, {"last_read_ms"}, {"observed_since_ms"}})
                    : table({{"topic"}, {"partitions"}, {"last_write"}, {"last_read"}});
-  for (const auto& [name, topic] : client.metadata().topics()) {
-    if (topic.is_internal && !with_internal) continue;
-    const auto& last = report.last_use[name];
-    const auto since = observed_since_ms(report, topic);
-    const auto partitions = static_cast<std::int64_t>(topic.partitions.size());
+  for (const auto& [name, partitions, write_ms, read_ms, since_ms] : topics) {
     if (ctx.is_json()) {
-      rows.add({name, partitions, time(last.write_ms), time(last.read_ms), time(since)});
+      rows.add({name, partitions, time(write_ms), time(read_ms), time(since_ms)});
     } else {
-      rows.add({name, partitions, last_use_text(last.write_ms, since), last_use_text(last.read_ms, since)});
+      rows.add({name, partitions, last_use_text(write_ms, since_ms), last_use_text(read_ms, since_ms)});
     }
   }
   if (rows.empty()) ctx.note("no topics that you are authorized to see");

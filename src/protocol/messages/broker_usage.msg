@@ -12,6 +12,7 @@ fields
   clients: [client_entry]
     principal: string
     client_id: string
+    is_principal_total: boolean
     is_truncated: boolean
     topic: string
     address: string
@@ -21,6 +22,9 @@ fields
     bytes_out_per_second: float64
     requests_per_second: float64
     throttle_ms_per_second: float64
+    record_bytes_in_per_second: float64
+    record_bytes_out_per_second: float64
+    other_load_per_second: float64
     has_written: boolean
     has_read: boolean
     last_seen_ms: int64

@@ -78,5 +78,20 @@ TEST_F(usage_tables, truncate_long_client_ids_between_characters) {
   EXPECT_TRUE(table_.entries(now_).at(0)->is_truncated);
 }
 
+TEST_F(usage_tables, count_a_principal_exactly_when_its_client_ids_are_evicted) {
+  broker::shard_usage usage;
+  for (std::uint64_t i = 0; i < 100'000; ++i) {
+    broker::request_topics topics;
+    if (i % 2 == 0) topics.add({.topic = uuid{1, 2}, .in = 60});
+    broker::usage_hints hints;
+    usage.count({"User:batch", std::to_string(i)}, {address_, software_, software_}, {.bytes_in = 100, .requests = 1},
+                topics, now_, hints);
+  }
+  const auto total = usage.principals.entries(now_).at(0)->recent();
+  EXPECT_EQ(total.bytes_in, 100'000u * 100);
+  EXPECT_EQ(total.record_bytes_in, 50'000u * 60);
+  EXPECT_EQ(total.other_load, total.load() / 2);
+}
+
 }  // namespace
 }  // namespace jackdaw::testing

@@ -12,7 +12,7 @@
 namespace jackdaw::broker {
 namespace {
 
-constexpr std::size_t usage_entries_max = 1000;  // of totals, and again of entries by topic
+constexpr std::size_t usage_entries_max = 1000;  // of each table
 
 struct usage_selection {
   bool has_clients = false;
@@ -23,6 +23,7 @@ struct usage_selection {
 };
 
 struct usage_snapshot {
+  std::vector<usage_entry> principals;
   std::vector<usage_entry> entries;
   std::vector<std::pair<uuid, last_use>> topics;
   double seconds = 0;
@@ -35,14 +36,14 @@ usage_snapshot take_usage_snapshot(shard_state& shard, const usage_selection& se
   out.seconds = std::chrono::duration<double>(usage_table::covered(now)).count();
   if (selection.has_last_use) out.topics = shard.partitions.activity().topics.last_uses();
   if (!selection.has_clients) return out;
-  if (!selection.topics) {
-    for (const auto* entry : shard.usage.clients.entries(now)) out.entries.push_back(*entry);
-    out.max_error = shard.usage.clients.max_error();
-  }
+  // A query for one topic needs the totals too, because a quota applies to all of a client's topics.
+  for (const auto* entry : shard.usage.principals.entries(now)) out.principals.push_back(*entry);
+  for (const auto* entry : shard.usage.clients.entries(now)) out.entries.push_back(*entry);
   for (const auto* entry : shard.usage.topics.entries(now)) {
     if (selection.includes(entry->topic)) out.entries.push_back(*entry);
   }
-  out.max_error = std::max(out.max_error, shard.usage.topics.max_error());
+  out.max_error =
+      std::max({shard.usage.principals.max_error(), shard.usage.clients.max_error(), shard.usage.topics.max_error()});
   return out;
 }
 
@@ -56,7 +57,9 @@ class usage_report {
 
   void add(const usage_snapshot& snapshot) {
     max_error_per_second_ += static_cast<double>(snapshot.max_error) / snapshot.seconds;
-    for (const auto& entry : snapshot.entries) add_client(entry, snapshot.seconds);
+    for (const auto& entry : snapshot.principals) add_client(principals_, entry, snapshot.seconds);
+    for (const auto& entry : snapshot.entries)
+      add_client(entry.topic == uuid{} ? totals_ : by_topic_, entry, snapshot.seconds);
     for (const auto& [id, use] : snapshot.topics) {
       const auto name = visible_name(id);
       if (!name) continue;
@@ -69,6 +72,7 @@ class usage_report {
     protocol::broker_usage out;
     out.started_ms = wall_ms(r_.home().usage.started);
     out.max_error_per_second = max_error_per_second_;
+    add_heaviest(principals_, out);
     add_heaviest(totals_, out);
     add_heaviest(by_topic_, out);
     for (const auto& [name, use] : topics_) out.topics.push_back({name, wall_ms(use.write), wall_ms(use.read), {}});
@@ -94,22 +98,26 @@ class usage_report {
     return std::string_view(topic->name());
   }
 
-  void add_client(const usage_entry& entry, double seconds) {
+  void add_client(client_map& to, const usage_entry& entry, double seconds) {
     const bool is_total = entry.topic == uuid{};
     const auto topic = is_total ? std::optional(std::string_view{}) : visible_name(entry.topic);
     if (!topic) return;
-    auto& out = (is_total ? totals_ : by_topic_)[{entry.principal, entry.client_id, *topic}];
+    auto& out = to[{entry.principal, entry.client_id, *topic}];
     out.principal = entry.principal;
     out.client_id = entry.client_id;
     out.topic = *topic;
+    out.is_principal_total = &to == &principals_;
     out.is_truncated |= entry.is_truncated;
-    out.has_written |= !is_total && entry.has_bytes_in;
-    out.has_read |= !is_total && entry.has_bytes_out;
+    out.has_written |= !is_total && entry.has_written;
+    out.has_read |= !is_total && entry.has_read;
     const auto counts = entry.recent();
     out.bytes_in_per_second += static_cast<double>(counts.bytes_in) / seconds;
     out.bytes_out_per_second += static_cast<double>(counts.bytes_out) / seconds;
     out.requests_per_second += static_cast<double>(counts.requests) / seconds;
     out.throttle_ms_per_second += static_cast<double>(counts.throttle_ms) / seconds;
+    out.record_bytes_in_per_second += static_cast<double>(counts.record_bytes_in) / seconds;
+    out.record_bytes_out_per_second += static_cast<double>(counts.record_bytes_out) / seconds;
+    out.other_load_per_second += static_cast<double>(counts.other_load) / seconds;
     if (wall_ms(entry.last_seen) < out.last_seen_ms) return;
     out.last_seen_ms = wall_ms(entry.last_seen);
     out.address = host_of(entry.address);
@@ -127,6 +135,7 @@ class usage_report {
 
   const request& r_;
   const usage_selection& selection_;
+  client_map principals_;
   client_map totals_;
   client_map by_topic_;
   std::map<std::string_view, last_use> topics_;

@@ -15,6 +15,21 @@ namespace jackdaw::broker {
 
 using protocol::error_code;
 
+namespace {
+
+// Lists a consumer as a reader of topics that have no new records. Once per window, because it visits every partition.
+void count_fetched_topics(request& r, fetch_session& session) {
+  const auto now = r.home().now.steady;
+  if (now < session.next_usage_report) return;
+  for (const auto& e : session.entries()) {
+    if (e.of == nullptr || e.high_watermark_sent == no_offset) continue;
+    r.count_topic({.topic = e.target.topic_id});
+    session.next_usage_report = now + usage_table::window;
+  }
+}
+
+}  // namespace
+
 void fetch_operation::answer_error(error_code code) {
   answer_.error_code = code;
   r_->respond(answer_);
@@ -222,6 +237,7 @@ void fetch_operation::answer() {
   if (is_over_quota()) return answer_throttled();
   report_remote_misses();
   add_rows();
+  if (is_consumer()) count_fetched_topics(*r_, *session_);
   // Partitions that gave records are due after the others.
   for (const auto& item : items_) {
     auto* e = item.records.size != 0 ? session_->find(item.slot) : nullptr;

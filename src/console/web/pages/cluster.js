@@ -6,6 +6,7 @@ import {
 import { balance, balanceNeeds, unfinishedBalance } from './cluster/balance.js';
 import { production } from './cluster/production.js';
 import { clientTable } from './cluster/clients.js';
+import { topicUsage } from './cluster/topic-usage.js';
 import { reassignments } from './cluster/reassignments.js';
 import { brokerLink, electLeaders } from './cluster/replicas.js';
 import { settings } from './topics/settings.js';
@@ -105,7 +106,10 @@ const brokerSettings = (id) => [
 ];
 
 /** @type {Record<string, (page: Page) => Child>} */
-const views = { brokers, clients: () => clientTable(), disks, quorum, reassignments, transactions, production };
+const views = {
+  brokers, clients: () => clientTable(), topic_usage: topicUsage, disks, quorum, reassignments, transactions,
+  production,
+};
 
 /** @param {Page} page */
 export default function cluster(page) {

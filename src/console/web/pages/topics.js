@@ -4,6 +4,7 @@ import {
 } from '../lib/kit.js';
 import { clientTable } from './cluster/clients.js';
 import { electLeaders } from './cluster/replicas.js';
+import { lastUseOfTopic } from './cluster/topic-usage.js';
 import { groupTable } from './groups/list.js';
 import records from './records.js';
 import { addPartitions, changeReplicationFactor, createTopic, deleteRecords, deleteTopic } from './topics/dialogs.js';
@@ -90,7 +91,7 @@ export default function topics(page) {
     '': () => partitions(topic, page),
     records: () => records(page),
     groups: () => groupTable(topic),
-    clients: () => clientTable(topic),
+    clients: () => [lastUseOfTopic(topic), clientTable(topic)],
     settings: () => settings('topic', topic),
   };
   if (rest.length || !Object.hasOwn(views, tab)) return notFound();

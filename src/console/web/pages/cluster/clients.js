@@ -1,6 +1,6 @@
 // The heaviest clients of the cluster, or the writers and readers of one topic.
 import {
-  actionButton, badge, format, href, link, mono, muted, onCluster, pagedTable, row, timeAgo,
+  actionButton, badge, format, h, href, link, mono, muted, notice, onCluster, pagedTable, row, timeAgo,
 } from '../../lib/kit.js';
 import { editQuota } from '../security/quotas.js';
 
@@ -19,19 +19,33 @@ const roleColumn = {
 
 /** @type {Column<Client>} */
 const topicColumn = {
-  title: 'Busiest topic', sort: 'topic', optional: true,
+  title: 'Busiest topic', sort: 'topic', optional: true, when: (c) => !c.is_principal_total,
   cell: (c) => c.topic && link(href(['topics', c.topic, 'clients']), c.topic),
 };
+
+/** @param {Record<string, any>} list */
+function summary({ accuracy_warning: warning, distributed_principal: principal }) {
+  return [
+    warning && notice('warning', warning),
+    principal && notice('info', h('strong', null, principal),
+      ' has the highest load, spread over several client IDs. See the ',
+      link(href(['cluster', 'clients'], { by_principal: true }), 'totals by principal'), '.'),
+  ];
+}
 
 /** @param {string} [topic] */
 export function clientTable(topic) {
   return pagedTable({
-    label: 'Clients', path: 'clients', params: topic ? { topic } : {}, search: 'Search clients',
+    label: 'Clients', path: 'clients', params: topic ? { topic } : {}, search: 'Search clients', summary,
+    filters: topic ? [] : [{ name: 'by_principal', type: 'checkbox', label: 'Totals by principal' }],
     key: (/** @type {Client} */ c) => JSON.stringify([c.principal, c.client_id]),
     empty: { title: 'No recent clients', text: 'Brokers list the clients that they have served since they started.' },
     columns: [
-      { title: 'Client ID', sort: 'client_id', cell: (c) => c.client_id || muted('None') },
-      { title: 'Principal', sort: 'principal', optional: true, cell: (c) => c.principal },
+      {
+        title: 'Client ID', sort: 'client_id',
+        cell: (c) => c.client_id || muted(c.is_principal_total ? 'All' : 'None'),
+      },
+      { title: 'Principal', sort: 'principal', cell: (c) => c.principal },
       { title: 'Address', sort: 'address', optional: true, cell: (c) => mono(c.address) },
       { title: 'Software', sort: 'software', optional: true, cell: (c) => c.software },
       topic ? roleColumn : topicColumn,
