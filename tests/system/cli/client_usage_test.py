@@ -7,7 +7,8 @@ import time
 import unittest
 
 from support import flood
-from support.console import Consoles
+from support.console import USERS, Consoles
+from support.scram import authenticate_with_scram
 from support.waiting import wait_until
 
 
@@ -38,6 +39,51 @@ class Flood(unittest.TestCase):
         wait_until(throttled, 'throttling')
         self.assertEqual(throttled(), [flood.FLOODER])
 
+    def test_a_flood_with_changing_client_ids_is_attributed_to_its_principal(self):
+        cluster = self.enterContext(Consoles(nodes=1, secured=True))
+        cluster.jackdaw('topic', 'create', 'orders', '-p', 1)
+        cluster.api().post('/acls', {'principal': 'alice', 'operations': ['WRITE'],
+                                     'resources': [{'resource_type': 'TOPIC', 'resource_name': 'orders'}]})
+        steady, changing = self.enterContext(cluster.client()), self.enterContext(cluster.client())
+        authenticate_with_scram(steady, 'admin', USERS['admin'])
+        authenticate_with_scram(changing, 'alice', USERS['alice'])
+        steady.produce('orders', 0, [b'x' * 500_000])
+        flood.produce_with_changing_ids(changing, 'orders')
+
+        for selection in ((), ('-t', 'orders')):
+            screen = cluster.jackdaw('top', '--once', '-i', '100ms', *selection)
+            self.assertRegex(screen, r'Too many clients to list: \d+% of the load')
+            self.assertRegex(screen, r'To throttle the first principal: jackdaw quota set --user=alice producer_byte_rate=\d+K')
+            self.assertNotIn('--user=admin', screen)
+
+
+class OneBroker(unittest.TestCase):
+    def setUp(self):
+        self.cluster = self.enterContext(Consoles(nodes=1))
+        self.cluster.jackdaw('topic', 'create', 'orders', 'logs', '-p', 1)
+        self.client = self.enterContext(self.cluster.client())
+
+    def test_the_suggested_quota_of_a_topics_writer_covers_its_other_topics(self):
+        self.client.produce('logs', 0, [b'x' * 900_000])
+        self.client.produce('orders', 0, [b'x'])
+        [writer] = self.cluster.api().get('/clients', topic='orders')['items']
+        self.assertEqual(writer['suggested_quota']['quota'], 'producer_byte_rate')
+        self.assertGreater(writer['suggested_quota']['value'], 20_000)
+
+    def test_a_consumer_that_floods_metadata_gets_a_request_quota(self):
+        self.client.produce('orders', 0, [b'x'])
+        self.client.fetch('orders', 0, 0)
+        for _ in range(1000):
+            self.client.metadata(['orders'])
+        self.assertIn('--client-id=system-test request_percentage=5', self.cluster.jackdaw('top', '--once', '-i', '100ms'))
+
+    def test_an_idle_consumer_is_a_reader_but_not_a_read(self):
+        self.client.fetch('orders', 0, 0, max_wait_ms=0)
+        readers = rows(self.cluster, 'topic', 'clients', 'orders')
+        self.assertEqual([(c['client_id'], c['has_read'], c['has_written'], c['quota_command']) for c in readers],
+                         [('system-test', True, False, None)])
+        self.assertIsNone(self.cluster.api().get('/topic-usage', topic='orders')['items'][0]['last_read_at_ms'])
+
 
 class Secured(unittest.TestCase):
     def setUp(self):
@@ -59,7 +105,13 @@ class Secured(unittest.TestCase):
         self.allow_describe('TOPIC', 'orders')
         wait_until(lambda: last_use(self.cluster, user='alice').get('orders', {}).get('last_read_ms'), 'the topic ACL')
         self.cluster.jackdaw('topic', 'clients', 'orders', user='alice', status=1)
-        self.cluster.jackdaw('produce', 'secret', '-v', 'x' * 50_000)
+        self.assertEqual(list(last_use(self.cluster, user='alice')), ['orders'])
+        self.assertEqual([t['topic'] for t in self.cluster.api(user='alice').get('/topic-usage')['items']], ['orders'])
+        self.cluster.api(user='alice').get('/clients', by_principal='true', status=403)
+        screen = self.cluster.jackdaw('top', '--once', '-i', '100ms', user='alice')
+        self.assertIn('Listing clients requires DESCRIBE on the cluster', screen)
+        self.assertNotIn('User:admin', screen)
+        self.cluster.jackdaw('produce', 'secret', '-v', 'x' * 100_000)
         self.allow_describe('CLUSTER', 'kafka-cluster')
 
         def topics(user):
@@ -67,6 +119,8 @@ class Secured(unittest.TestCase):
         wait_until(lambda: topics('alice'), 'the cluster ACL')
         self.assertEqual(topics('alice'), {'orders'})
         self.assertIn('secret', topics('admin'))
+        self.cluster.api(user='alice').get('/clients', topic='secret', status=403)
+        self.assertNotIn('secret', self.cluster.jackdaw('-o', 'json', 'top', '--once', '-i', '100ms', user='alice'))
 
     def test_last_use_is_unknown_rather_than_never_after_a_restart(self):
         found = last_use(self.cluster)

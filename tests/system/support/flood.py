@@ -1,6 +1,7 @@
 """Fifty producers on one topic, of which the client ID `app-17` floods it.
 
-    flood.py PORT TOPIC     produces until EOF on standard input, for at most two minutes
+    flood.py PORT TOPIC                   produces until EOF on standard input, for at most two minutes
+    flood.py PORT TOPIC --changing-ids    instead sends 3,000 requests, each with a new client ID
 """
 import contextlib
 import pathlib
@@ -31,5 +32,18 @@ def produce(port: int, topic: str, is_over: Callable[[], bool]) -> None:
             time.sleep(0.05)
 
 
+def produce_with_changing_ids(client: kafka.Client, topic: str) -> None:
+    """Uses more client IDs than a shard's table holds."""
+    batch = kafka.record_batch([b'x' * 2000])
+    for number in range(3000):
+        client.client_id = f'pod-{number}'
+        client.send_produce(topic, 0, batch, acks=1)
+        client.produce_answer()
+
+
 if __name__ == '__main__':
-    produce(int(sys.argv[1]), sys.argv[2], lambda: bool(select.select([sys.stdin], [], [], 0)[0]))
+    if '--changing-ids' in sys.argv:
+        with kafka.Client(int(sys.argv[1])) as connection:
+            produce_with_changing_ids(connection, sys.argv[2])
+    else:
+        produce(int(sys.argv[1]), sys.argv[2], lambda: bool(select.select([sys.stdin], [], [], 0)[0]))
