@@ -52,6 +52,9 @@ struct api_entry {
   // The right for what Jackdaw adds to the answer in `addition_tag`; nothing: it adds nothing.
   std::optional<access> addition = {};
 
+  constexpr bool has_request_quota() const noexcept {
+    return callers == audience::clients || callers == audience::tools;
+  }
   // Whether a late request could undo a later one (controller/request_fence.hpp).
   constexpr bool is_fenced() const noexcept {
     return !is_repeatable || key == protocol::api_key::share_group_heartbeat;

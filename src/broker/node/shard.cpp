@@ -101,7 +101,7 @@ void shard::handle(connection_id id, std::shared_ptr<buffer> frame, reply_sink s
     return state_->held.hold({id, std::move(frame), std::move(sink), now.steady});
   }
   if (entry->key != protocol::api_key::fetch && !c->parked_fetches.empty()) fetch_operation::end_windows(*state_, id);
-  const bool is_timed = state_->quotas.are_set() && entry->callers == audience::clients;
+  const bool is_timed = state_->quotas.are_set() && entry->has_request_quota() && !is_refused;
   if (is_timed) state_->quotas.begin_request(*c, header->client_id.value_or(std::string_view{}));
   auto r = std::make_unique<request>(*state_, id, c->from, *api, std::move(*header), std::move(frame), in.position(),
                                      std::move(sink));

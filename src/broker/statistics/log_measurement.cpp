@@ -53,8 +53,13 @@ task<std::vector<wanted_log>> measure_open(shard_state& shard, const std::vector
   constexpr std::size_t logs_per_clock_read = 32;
   std::vector<wanted_log> closed;
   walk_stretch stretch(shard);
+  auto begun = shard.env.read_clock();
   for (std::size_t i = 0; i < logs->size(); ++i) {
-    if (i % logs_per_clock_read == 0 && stretch.is_over()) co_await stretch.begin_next();
+    if (i % logs_per_clock_read == 0 && stretch.is_over()) {
+      out->work_time += shard.env.read_clock() - begun;
+      co_await stretch.begin_next();
+      begun = shard.env.read_clock();
+    }
     const auto& wanted = (*logs)[i];
     auto* p = shard.partitions.find_open(wanted.key);
     if (p == nullptr) closed.push_back(wanted);
@@ -65,6 +70,7 @@ task<std::vector<wanted_log>> measure_open(shard_state& shard, const std::vector
     if (wanted.is_consumed || last_stable < end.high_watermark) end.trail = trail_of_both_tiers(*shard.image, *p);
     out->logs.push_back({wanted.topic, std::move(end), static_cast<std::int64_t>(p->log().size_bytes()), last_stable});
   }
+  out->work_time += shard.env.read_clock() - begun;
   co_return closed;
 }
 
@@ -98,11 +104,18 @@ task<shard_measurement> measure_shard(shard_state& shard, std::shared_ptr<const 
 
 task<node_measurement> measure_logs(shard_state& home, statistics_view* view, closed_logs closed) {
   const auto plan = co_await on_worker(home, statistics_workers, [&] {
+    const auto begun = home.env.read_clock();
     view->select();
-    return std::make_shared<measurement_plan>(plan_measurement(*view, closed));
+    auto planned = std::make_shared<measurement_plan>(plan_measurement(*view, closed));
+    view->work_time += home.env.read_clock() - begun;
+    return planned;
   });
   auto walks = gather_from_shards(home, [plan = plan](shard_state& there) { return measure_shard(there, plan); });
-  co_return co_await std::move(walks);
+  node_measurement measured = co_await std::move(walks);
+  for (const auto& part : measured) {
+    if (part) view->work_time += part->work_time;
+  }
+  co_return measured;
 }
 
 }  // namespace jackdaw::broker

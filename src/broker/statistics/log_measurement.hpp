@@ -20,6 +20,7 @@ struct shard_measurement {
   std::vector<measured_log> logs;
   std::vector<std::pair<uuid, traffic_counts>> traffic;
   duration traffic_covers{};
+  duration work_time{};
 };
 // A stalled shard has no value.
 using node_measurement = std::vector<std::optional<shard_measurement>>;
@@ -27,7 +28,7 @@ using node_measurement = std::vector<std::optional<shard_measurement>>;
 // After a restart, a log stays closed until it is used.
 enum class closed_logs : bool { skip, open };
 
-// Also calls view->select().
+// Also calls view->select(), and adds to view->work_time.
 task<node_measurement> measure_logs(shard_state& home, statistics_view* view, closed_logs closed);
 
 }  // namespace jackdaw::broker

@@ -70,6 +70,7 @@ class statistics_view {
   std::vector<const metadata::topic*> topics;
   std::vector<group> groups;
   bool has_hidden_resources = false;  // the authorizer has excluded a topic or a group
+  duration work_time{};               // of workers and shards, for the caller's request quota
 
  private:
   void add_topic(const metadata::topic* topic);

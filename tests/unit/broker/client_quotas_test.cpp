@@ -3,6 +3,7 @@
 #include "jackdaw/protocol/messages/alter_client_quotas.hpp"
 #include "jackdaw/protocol/messages/create_partitions.hpp"
 #include "jackdaw/protocol/messages/describe_client_quotas.hpp"
+#include "jackdaw/protocol/messages/describe_statistics.hpp"
 
 namespace jackdaw::testing {
 namespace {
@@ -302,6 +303,17 @@ TEST_F(client_quotas, time_on_a_partition_s_shard_is_charged) {
     b.advance(20);
     EXPECT_EQ(throttle_of(b, send_bytes_of(b, b.connection(), 10, partition)), 1000) << partition;
   }
+}
+
+TEST_F(client_quotas, describe_statistics_is_charged_and_throttled) {
+  test_broker b;
+  set_quota(b, client, "request_percentage", 0.01);
+  b.clock_step = std::chrono::milliseconds(5);
+  protocol::describe_statistics_request request;
+  request.include_groups = true;
+  const auto response = b.send(b.connection(), 0, request);
+  b.advance(20);
+  EXPECT_EQ(response->muted_ms, 1000);
 }
 
 // The connection has no node handshake, so only the Fetch request identifies the follower.

@@ -25,6 +25,15 @@ statistics_view::authorizer statistics_authorizer(const request& r) {
   };
 }
 
+// A client connection gets only what Metadata, DescribeGroups, OffsetFetch and ListOffsets also return to its
+// principal. In Kafka's APIs, sizes and min.insync.replicas require more than DESCRIBE on the topic.
+bool is_console_only_query(const statistics_request& query) {
+  const statistics_part part{query.part};
+  if (part == statistics_part::catalog) return query.include_health;
+  if (part == statistics_part::usage) return query.include_topics;
+  return part != statistics_part::group_states;
+}
+
 // The catalog or the usage. A worker builds, encodes and frees everything that grows with the cluster.
 task<> respond_with_statistics(request_ptr r, statistics_request query) {
   auto& home = r->home();
@@ -32,15 +41,20 @@ task<> respond_with_statistics(request_ptr r, statistics_request query) {
   statistics_response response;
   response.may_describe_cluster =
       is_allowed(*r, acl_operation::describe, resource_type::cluster, metadata::cluster_resource);
+  const bool hides_nodes = r->came_directly() && !response.may_describe_cluster;
+  const broker_id self = home.node_id();
   auto view = co_await on_shard(home, control_shard_id, [&](shard_state& there) {
-    response.controller_id = there.controller.id;
+    // As in Metadata, any broker stands in for the active controller.
+    response.controller_id = hides_nodes && there.controller.id != broker_id{} ? self : there.controller.id;
     return statistics_view::create(there, query, may_describe);
   });
   const bool is_usage = statistics_part{query.part} == statistics_part::usage;
   node_measurement measured;
   if (is_usage) measured = co_await measure_logs(home, view.get(), closed_logs::open);
   const auto now = home.now.wall;
+  duration work_time = view->work_time;
   auto frame = co_await on_worker(home, statistics_workers, [&] {
+    const auto begun = home.env.read_clock();
     if (is_usage) {
       response = sum_usage(*view, std::exchange(measured, {}), now);
     } else {
@@ -51,14 +65,19 @@ task<> respond_with_statistics(request_ptr r, statistics_request query) {
           !view->has_hidden_resources && response.may_describe_cluster && !view->query.topic && !view->query.group;
     }
     response.lacks_offsets = view->lacks_offsets();
-    response.release = view->server->version;
+    if (!hides_nodes) response.release = view->server->version;
     const auto bytes =
         protocol::encode_response_frame(r->correlation(), std::exchange(response, {}), r->version()).bytes;
     view.reset();
     buffer copy(bytes.size());
     std::copy(bytes.begin(), bytes.end(), copy.data());
+    work_time += home.env.read_clock() - begun;
     return copy;
   });
+  if (r->came_directly()) {
+    if (const auto payer = r->payer()) home.quotas.charge_time(payer, work_time);
+    r->wait_for_time();
+  }
   r->respond_frame(std::move(frame));
 }
 
@@ -157,11 +176,17 @@ void list_group_states(request_ptr r, std::optional<std::string_view> only) {
       });
 }
 
+void reject_statistics_query(request& r) {
+  statistics_response response;
+  response.error_code = protocol::error_code::invalid_request;
+  r.respond(response);
+}
+
 }  // namespace
 
 bool asks_for_local_statistics(const request& r) {
   statistics_request query;
-  if (!r.peek(query)) return true;
+  if (!r.peek(query) || (r.came_directly() && is_console_only_query(query))) return true;
   const statistics_part part{query.part};
   return part != statistics_part::group_states && part != statistics_part::controller_audit;
 }
@@ -169,6 +194,8 @@ bool asks_for_local_statistics(const request& r) {
 void handle_describe_statistics(request_ptr r) {
   statistics_request query;
   if (!r->decode(query)) return;
+  if (query.stuck_after_ms < 0 || (r->came_directly() && is_console_only_query(query)))
+    return reject_statistics_query(*r);
   auto& home = r->home();
   switch (statistics_part{query.part}) {
     case statistics_part::catalog:
@@ -178,9 +205,7 @@ void handle_describe_statistics(request_ptr r) {
     case statistics_part::audit:
     case statistics_part::controller_audit: return respond_with_audit_extents(*r);
   }
-  statistics_response response;
-  response.error_code = protocol::error_code::invalid_request;
-  r->respond(response);
+  reject_statistics_query(*r);
 }
 
 }  // namespace jackdaw::broker
