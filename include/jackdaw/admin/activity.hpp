@@ -56,8 +56,8 @@ struct broker_activity {
   std::int64_t longest_pause_ms = 0;
   std::vector<disk_problem> disks;
   sick_brokers sick;
-  std::int64_t file_descriptor_limit = 0;           // 0: not reported
-  std::map<std::string, std::string> file_systems;  // by data directory; an empty type is unknown
+  std::int64_t file_descriptor_limit = 0;             // 0: not reported
+  std::map<std::string, std::string> file_systems;    // by data directory; an empty type is unknown
   std::vector<std::string> unsigned_token_listeners;  // with OAUTHBEARER, but without signing keys
 };
 

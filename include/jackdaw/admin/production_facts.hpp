@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "jackdaw/admin/configs.hpp"
+#include "jackdaw/metadata/acl_records.hpp"
 
 namespace jackdaw::admin {
 
@@ -21,6 +22,7 @@ struct production_host {
   std::int64_t file_descriptor_limit = 0;
   std::int64_t connections = 0;
   std::map<std::string, std::string> file_systems = {};  // by directory; an empty type is unknown
+  std::vector<std::string> unsigned_token_listeners = {};
 };
 
 struct production_broker {
@@ -46,7 +48,8 @@ struct production_topic {
 struct production_facts {
   std::vector<production_broker> brokers;  // including fenced ones
   surveyed<std::vector<production_voter>> voters;
-  std::vector<production_topic> topics;  // those that the caller may describe
+  std::vector<production_topic> topics;              // those that the caller may describe
+  surveyed<std::vector<metadata::acl>> public_acls;  // of User:* and User:ANONYMOUS
   surveyed<std::size_t> quota_count;
   surveyed<std::vector<std::string>> health_problems;
 };

@@ -63,6 +63,16 @@ void check_evidence::expect_broker_config(std::string_view key, std::string_view
   });
 }
 
+std::vector<broker_id> check_evidence::dedicated_controllers() {
+  std::vector<broker_id> ids;
+  const auto* voters = known("", facts_.voters);
+  if (voters == nullptr) return ids;
+  for (const auto& voter : *voters) {
+    if (std::ranges::count(facts_.brokers, voter.id, &production_broker::id) == 0) ids.push_back(voter.id);
+  }
+  return ids;
+}
+
 check_status check_evidence::status() const {
   if (!violations_.empty()) return check_status::failed;
   if (!unknown_.empty()) return check_status::not_checked;

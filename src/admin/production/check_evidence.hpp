@@ -43,6 +43,9 @@ class check_evidence {
   // Records a violation for each broker that has another value.
   void expect_broker_config(std::string_view key, std::string_view expected);
 
+  // The voters that are not brokers. Empty if the voters are unknown, which is then recorded.
+  std::vector<broker_id> dedicated_controllers();
+
   check_status status() const;
   std::vector<std::string> details() const;
 

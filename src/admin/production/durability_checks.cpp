@@ -28,6 +28,13 @@ void check_minimum_replication(check_evidence& e) {
       const auto factor = config_number_of(configs, key);
       if (factor < full_replication_factor) e.violation(broker, fmt::format("{}={}", key, factor));
     }
+    // The active controller enforces the minimum, and a dedicated one does not read the brokers' files.
+    const auto source = configs.at(std::string(min_replication_factor_key)).source;
+    if (source == config_source::dynamic_default_broker || source == config_source::default_config) return;
+    if (!e.dedicated_controllers().empty())
+      e.violation(broker,
+                  fmt::format("{} is not a dynamic cluster-wide config, so dedicated controllers may not apply it",
+                              min_replication_factor_key));
   });
 }
 

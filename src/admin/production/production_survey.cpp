@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <span>
 
+#include "jackdaw/admin/acl_requests.hpp"
 #include "jackdaw/admin/activity.hpp"
 #include "jackdaw/admin/node_problems.hpp"
 #include "jackdaw/admin/nodes.hpp"
@@ -41,7 +42,8 @@ surveyed<production_host> machine_of(broker_id id, const std::map<broker_id, bro
   if (found == activities.end() || found->second.file_descriptor_limit == 0)
     return {.error = "host details are not reported by this broker version"};
   const auto& activity = found->second;
-  return {.value = production_host{activity.file_descriptor_limit, activity.connections, activity.file_systems}};
+  return {.value = production_host{activity.file_descriptor_limit, activity.connections, activity.file_systems,
+                                   activity.unsigned_token_listeners}};
 }
 
 std::vector<production_broker> survey_production_brokers(net::client& client) {
@@ -108,6 +110,17 @@ std::vector<production_topic> survey_production_topics(net::client& client) {
   return topics;
 }
 
+surveyed<std::vector<metadata::acl>> survey_public_acls(net::client& client) {
+  auto acls = attempt([&client] {
+    auto out = fetch_acls(client, {.principal = "User:*"});
+    for (auto& entry : fetch_acls(client, {.principal = "User:ANONYMOUS"})) out.push_back(std::move(entry));
+    return out;
+  });
+  if (!acls && acls.error().code == protocol::error_code::security_disabled)
+    return {.value = std::vector<metadata::acl>()};
+  return to_surveyed(std::move(acls));
+}
+
 std::size_t count_client_quotas(net::client& client) {
   const auto is_for_clients = [](const client_quota& quota) { return quota.ip.empty() && !quota.ip_default; };
   return static_cast<std::size_t>(std::ranges::count_if(list_client_quotas(client, {}), is_for_clients));
@@ -131,6 +144,7 @@ production_facts survey_production(net::client& client) {
   facts.voters = survey_voters(client);
   facts.brokers = survey_production_brokers(client);
   facts.topics = survey_production_topics(client);
+  facts.public_acls = survey_public_acls(client);
   facts.quota_count = to_surveyed(attempt([&client] { return count_client_quotas(client); }));
   facts.health_problems = to_surveyed(attempt([&client] { return list_health_problems(client); }));
   return facts;

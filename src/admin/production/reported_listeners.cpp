@@ -51,11 +51,16 @@ std::vector<reported_listener> parse_reported_listeners(std::string_view list) {
 std::vector<reported_listener> advertised_listeners_in(const config_values& configs) {
   auto listeners = parse_reported_listeners(config_text_of(configs, "advertised.listeners"));
   if (listeners.empty()) listeners = parse_reported_listeners(config_text_of(configs, "listeners"));
-  for (const auto item : config_items(config_text_of(configs, "controller.listener.names"))) {
-    const auto name = normalized_listener_name(item);
+  for (const auto& name : controller_listeners_in(configs))
     std::erase_if(listeners, [&name](const reported_listener& listener) { return listener.name == name; });
-  }
   return listeners;
+}
+
+std::vector<std::string> controller_listeners_in(const config_values& configs) {
+  std::vector<std::string> names;
+  for (const auto item : config_items(config_text_of(configs, "controller.listener.names")))
+    names.push_back(normalized_listener_name(item));
+  return names;
 }
 
 std::string inter_broker_listener_in(const config_values& configs) {

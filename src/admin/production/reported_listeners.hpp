@@ -21,6 +21,8 @@ std::vector<std::string_view> config_items(std::string_view list);
 std::vector<reported_listener> parse_reported_listeners(std::string_view list);
 // Without controller listeners.
 std::vector<reported_listener> advertised_listeners_in(const config_values& configs);
+// On a broker that is no controller, these are the dedicated controllers' listeners, and are not in `listeners`.
+std::vector<std::string> controller_listeners_in(const config_values& configs);
 std::string inter_broker_listener_in(const config_values& configs);
 std::string security_protocol_in(const config_values& configs, const std::string& listener);
 

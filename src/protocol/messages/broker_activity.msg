@@ -77,6 +77,7 @@ fields
   file_systems: [file_system] tag 31
     directory: string
     type: string
+  unsigned_token_listeners: [string] tag 32
   has_upload_status: boolean tag 40
   delayed_upload_topics: [string] tag 41
   confirmed_listeners: [string] tag 42

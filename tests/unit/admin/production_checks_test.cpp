@@ -48,6 +48,7 @@ production_facts ready_cluster() {
   facts.topics.push_back({"orders", {3}});
   override_configs(facts.topics[0].configs,
                    {{"min.insync.replicas", "2"}, {"unclean.leader.election.enable", "false"}});
+  facts.public_acls.value.emplace();
   facts.quota_count.value = 1;
   facts.health_problems.value.emplace();
   return facts;
@@ -65,6 +66,14 @@ production_fault on_broker_2(production_overrides values) {
 }
 production_fault on_orders(production_overrides values) {
   return [values = std::move(values)](production_facts& f) { override_configs(f.topics[0].configs, values); };
+}
+
+production_fault with_allow_acl(const std::string& principal, metadata::acl_operation operation,
+                                metadata::resource_type type, const std::string& name) {
+  return [=](production_facts& f) {
+    f.public_acls.value->push_back(
+        {type, metadata::pattern_type::literal, name, principal, metadata::acl_permission::allow, operation, "*"});
+  };
 }
 
 struct production_case {
@@ -86,6 +95,7 @@ std::vector<production_case> topology_cases() {
       {"voter_racks", [](auto& f) { f.brokers[1].rack = "rack1"; }, "rack1 has 2 of 3 voters"},
       {"voter_racks", dedicated, "(voter 9)", check_status::manual},
       {"dedicated_controllers", dedicated, "(controller 9)", check_status::manual},
+      {"min_replication_factor", dedicated, "dedicated controllers may not apply it"},
       {"advertised_listeners", on_broker_2({{"advertised.listeners", "A://localhost:1,B://[::1]:2"}}), "loopback"},
       {"host_names", on_broker_2({{"advertised.listeners", "NODES://10.0.0.2:2"}}), "10.0.0.2 is an IP address"},
       {"self_healing", [](auto& f) { f.brokers.push_back(ready_broker(4)); }, "enable=false"},
@@ -95,6 +105,21 @@ std::vector<production_case> topology_cases() {
       {"file_system", [](auto& f) { f.brokers[0].machine.value->file_systems["/b"] = "nfs4"; }, "/b is on nfs4"},
       {"quotas", [](auto& f) { f.quota_count.value = 0; }, "no user"},
       {"replication_factor", [](auto& f) { f.topics[0].replication_factor.value = 2; }, "is 2 (topic orders)"},
+  };
+}
+
+std::vector<production_case> access_cases() {
+  using metadata::acl_operation;
+  using metadata::resource_type;
+  const auto unsigned_tokens = [](auto& f) { f.brokers[0].machine.value->unsigned_token_listeners = {"CLIENTS"}; };
+  return {
+      {"tls", on_broker_2({{"controller.listener.names", "CONTROLLER"}}), "CONTROLLER uses PLAINTEXT"},
+      {"authentication", on_broker_2({{"controller.listener.names", "CONTROLLER"}}), "CONTROLLER has no"},
+      {"authentication", unsigned_tokens, "CLIENTS accepts unsigned"},
+      {"authorization", with_allow_acl("User:*", acl_operation::all, resource_type::cluster, "kafka-cluster"),
+       "User:*"},
+      {"authorization", with_allow_acl("User:*", acl_operation::read, resource_type::topic, "*"), "User:*"},
+      {"authorization", with_allow_acl("User:ANONYMOUS", acl_operation::read, resource_type::topic, "t"), "ANONYMOUS"},
   };
 }
 
@@ -139,7 +164,7 @@ TEST(production_checks, ready_cluster_has_no_finding) {
 
 TEST(production_checks, every_check_is_triggered_and_names_a_fix) {
   std::set<std::string_view> triggered;
-  for (const auto& cases : {topology_cases(), config_cases()}) {
+  for (const auto& cases : {topology_cases(), access_cases(), config_cases()}) {
     for (const auto& c : cases) {
       auto facts = ready_cluster();
       c.fault(facts);
@@ -169,6 +194,23 @@ TEST(production_checks, older_broker_is_not_reported_as_lacking_mutual_tls) {
   facts.brokers[0].configs.value->erase("listener.name.nodes.ssl.client.auth");
   EXPECT_EQ(production_result_of(facts, "authentication").status, check_status::not_checked);
   EXPECT_EQ(production_result_of(facts, "min_replication_factor").status, check_status::not_checked);
+}
+
+TEST(production_checks, dedicated_controllers_apply_a_dynamic_minimum_replication_factor) {
+  auto facts = ready_cluster();
+  facts.voters.value->back().id = broker_id{9};
+  for (auto& broker : facts.brokers)
+    broker.configs.value->at("jackdaw.min.replication.factor").source = config_source::dynamic_default_broker;
+  EXPECT_EQ(production_result_of(facts, "min_replication_factor").status, check_status::passed);
+}
+
+TEST(production_checks, topic_shared_with_all_users_passes_but_unread_acls_do_not) {
+  auto facts = ready_cluster();
+  with_allow_acl("User:*", metadata::acl_operation::read, metadata::resource_type::topic, "prices")(facts);
+  with_allow_acl("User:*", metadata::acl_operation::describe, metadata::resource_type::topic, "*")(facts);
+  EXPECT_EQ(production_result_of(facts, "authorization").status, check_status::passed);
+  facts.public_acls = {.error = "timed out"};
+  EXPECT_EQ(production_result_of(facts, "authorization").status, check_status::not_checked);
 }
 
 TEST(production_checks, console_behind_a_tls_proxy_passes) {

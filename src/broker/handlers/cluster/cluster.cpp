@@ -145,7 +145,7 @@ task<> handle_describe_cluster(request_ptr r) {
   confirm_listener(*r);
   const auto report = co_await gather_activity(r->home());
   auto activity = to_message(report);
-  add_host_facts(r->home().server().machine, activity);
+  add_production_facts(r->home().server(), activity);
   co_await add_sick_brokers(r->home(), &activity);
   add_activity(*r, answer, activity);
   r->respond(answer);

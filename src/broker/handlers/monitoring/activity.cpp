@@ -99,9 +99,14 @@ task<activity_report> gather_activity(shard_state& shard) {
   co_return sum;
 }
 
-void add_host_facts(const host_facts& machine, protocol::broker_activity& out) {
-  out.file_descriptor_limit = machine.file_descriptor_limit;
-  for (const auto& [directory, type] : machine.file_systems) out.file_systems.push_back({directory, type, {}});
+void add_production_facts(const server_info& server, protocol::broker_activity& out) {
+  out.file_descriptor_limit = server.machine.file_descriptor_limit;
+  for (const auto& [directory, type] : server.machine.file_systems) out.file_systems.push_back({directory, type, {}});
+  // The JAAS configuration, which is secret, can specify the signing keys.
+  for (const auto& policy : server.login_policies) {
+    if (policy.serves(security::oauth_mechanism) && policy.tokens.keys_url.empty())
+      out.unsigned_token_listeners.emplace_back(policy.listener);
+  }
 }
 
 protocol::broker_activity to_message(const activity_report& report) {

@@ -12,8 +12,8 @@ namespace jackdaw::broker {
 task<activity_report> gather_activity(shard_state& shard);
 // The message has views of `report`.
 protocol::broker_activity to_message(const activity_report& report);
-// `out` gets views of `machine`.
-void add_host_facts(const host_facts& machine, protocol::broker_activity& out);
+// What the production checks cannot read from configs. `out` gets views of `server`.
+void add_production_facts(const server_info& server, protocol::broker_activity& out);
 // Adds this broker's evidence against slow and unresponsive brokers.
 task<> add_sick_brokers(shard_state& shard, protocol::broker_activity* out);
 
