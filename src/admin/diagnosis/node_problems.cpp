@@ -249,6 +249,12 @@ void add_activity_problems(const broker_activities& activities, std::vector<node
   }
 }
 
+node_problem groups_not_checked(const std::string& reason) {
+  return {"groups_not_checked",
+          {"The check for stuck groups is incomplete (" + reason + ')', "a group may be stuck without being reported",
+           "compare the lag over time: jackdaw group list"}};
+}
+
 // Each request goes to all brokers concurrently, and none goes to a broker that has failed an earlier one. Small
 // requests share a deadline. Responses that grow with the cluster get the client's timeout, and healthy brokers
 // provide them.
@@ -282,6 +288,7 @@ class cluster_diagnosis {
       check_placement(client_.metadata(), responding(), cordoned_, problems_);
       check_replication_factors(client_.metadata(), setting("default.replication.factor"), problems_);
     }
+    if (stuck_after && no_controller) problems_.push_back(groups_not_checked("there is no active controller"));
     if (stuck_after && !no_controller) check_groups({.selection = selection, .stuck_after = *stuck_after});
     cluster_explanation out{partitions.size(), explain(partitions, running, sick_), sick_broker_problems(sick_)};
     std::ranges::move(problems_, std::back_inserter(out.nodes));
@@ -413,14 +420,14 @@ class cluster_diagnosis {
       auto& client = omitted_.empty() && sick_.suspects().empty() ? without_deadline() : with_deadline();
       const auto found = attempt([&] { return find_stuck_groups(client, query, omitted); });
       if (!found) omitted.push_back({broker_id{}, std::string(found.error().reason())});
+      if (found && !*found) omitted.push_back({broker_id{}, "the check requires Jackdaw 0.6.0 or later"});
       if (found && *found) {
         for (const auto& group : **found) problems_.push_back({"group_stuck", stuck_group_finding(group)});
       }
     } else {
       omitted.push_back({broker_id{}, "a broker did not respond"});
     }
-    if (!omitted.empty())
-      problems_.push_back({"groups_not_checked", {"Some groups were not checked", {}, omitted.front().reason}, true});
+    if (!omitted.empty()) problems_.push_back(groups_not_checked(omitted.front().reason));
   }
 
   void omit(const failure& cause) { omitted_.push_back({broker_id{}, std::string(cause.reason())}); }

@@ -106,12 +106,16 @@ std::vector<std::string> stuck_group_candidates(net::client& client, const stuck
   if (query.group) return {*query.group};
   statistics_query all{.groups = true, .stuck_after = query.stuck_after};
   if (query.selection.size() == 1) all.topic = query.selection.begin()->first;
-  auto groups = measure_group_lag(client, all, omitted).groups;
+  auto measured = measure_group_lag(client, all, omitted);
+  // For a query by topic, brokers do not report whether ACLs have excluded anything.
+  if (!all.topic && (measured.cluster.has_hidden_resources || !measured.cluster.may_describe))
+    omitted.push_back({broker_id{}, "it requires DESCRIBE on the cluster and on all topics and groups"});
+  auto groups = std::move(measured.groups);
   std::erase_if(groups, [](const auto& g) { return g.members == 0 || !g.lag || g.lag->stuck_partitions == 0; });
   std::ranges::stable_sort(groups, std::greater{}, [](const auto& g) { return g.lag->seconds; });
   if (groups.size() > candidates_max) {
-    omitted.push_back({broker_id{}, fmt::format("only {} of {} stuck groups were examined; see: jackdaw group list",
-                                                candidates_max, groups.size())});
+    omitted.push_back(
+        {broker_id{}, fmt::format("only {} of {} stuck groups were examined", candidates_max, groups.size())});
     groups.resize(candidates_max);
   }
   std::vector<std::string> names;

@@ -8,8 +8,6 @@
 namespace jackdaw::admin {
 namespace {
 
-// Longer than the default heartbeat intervals: 3 seconds in classic groups, and 5 in consumer groups.
-constexpr std::chrono::seconds static_rejoin_timeout{6};
 // KIP-848: the member epoch of a static member that has shut down.
 constexpr std::int32_t departed_static_epoch = -2;
 
@@ -35,6 +33,21 @@ void send_static_leave(coordinators& directory, const group_description& group) 
   }
 }
 
+// A member that rejoins has another member ID or epoch.
+bool is_removed_member(const group_description& removed, const group_member_description& member) {
+  return std::ranges::any_of(removed.members,
+                             [&member](const auto& old) { return old.id == member.id && old.epoch == member.epoch; });
+}
+
+// The coordinator can respond to LeaveGroup before the removal is committed, and it describes only committed state.
+void await_static_removal(coordinators& directory, const group_description& group) {
+  const auto until = net::client::clock::now() + directory.client().options().request_timeout;
+  const auto is_removed = [&group](const group_member_description& member) { return is_removed_member(group, member); };
+  while (std::ranges::any_of(describe_group_or_none(directory, group.name).members, is_removed) &&
+         net::client::clock::now() < until)
+    directory.pause();
+}
+
 }  // namespace
 
 bool has_only_static_members(const group_description& group) {
@@ -42,11 +55,13 @@ bool has_only_static_members(const group_description& group) {
          std::ranges::none_of(group.members, [](const auto& member) { return member.instance_id.empty(); });
 }
 
-void remove_static_members(coordinators& directory, const group_description& group) {
+void remove_static_members(coordinators& directory, const group_description& group,
+                           std::chrono::milliseconds rejoin_timeout) {
   send_static_leave(directory, group);
+  await_static_removal(directory, group);
   const bool have_departed =
       std::ranges::all_of(group.members, [](const auto& member) { return member.epoch == departed_static_epoch; });
-  const auto until = net::client::clock::now() + (have_departed ? std::chrono::seconds(0) : static_rejoin_timeout);
+  const auto until = net::client::clock::now() + (have_departed ? std::chrono::milliseconds(0) : rejoin_timeout);
   while (true) {
     const auto current = describe_group_or_none(directory, group.name);
     if (!current.members.empty()) {

@@ -4,6 +4,7 @@
 #include <set>
 #include <tuple>
 
+#include "jackdaw/admin/acl_plans.hpp"
 #include "jackdaw/admin/acl_requests.hpp"
 #include "jackdaw/base/shell_words.hpp"
 
@@ -15,6 +16,13 @@ std::string rotated_principal(const std::string& user) { return "User:" + user; 
 bool has_quota_like(const user_profile& user, const client_quota& quota) {
   const auto key_of = [](const client_quota& q) { return std::tie(q.client_id, q.client_id_default, q.key); };
   return std::ranges::any_of(user.quotas, [&](const client_quota& q) { return key_of(q) == key_of(quota); });
+}
+
+bool has_cluster_acl_for(const user_profile& user, metadata::acl_operation operation) {
+  return std::ranges::any_of(user.acls, [operation](const metadata::acl& entry) {
+    return entry.type == metadata::resource_type::cluster && entry.permission == metadata::acl_permission::allow &&
+           (entry.operation == operation || entry.operation == metadata::acl_operation::all);
+  });
 }
 
 }  // namespace
@@ -55,6 +63,23 @@ void copy_acls_and_quotas(net::client& client, const user_profile& from, const s
     quota.user = to;
     change_quotas(client, quota_entity_parts(quota), {{quota.key, quota.value}}, false);
   }
+}
+
+std::vector<std::string> purge_warnings(const user_profile& user, const access_rules& rules, bool may_be_caller) {
+  if (user.acls.empty()) return {};
+  // Without a principal, this reports only the resources that allow.everyone.if.no.acl.found opens.
+  auto warnings = acl_change_warnings(rules, {"", "", {}}, user.acls, true);
+  const auto principal = rotated_principal(user.name);
+  if (may_be_caller && has_cluster_acl_for(user, metadata::acl_operation::alter))
+    warnings.push_back(principal +
+                       " will lose ALTER on the cluster. If that is your principal, you will lock yourself out.");
+  if (has_cluster_acl_for(user, metadata::acl_operation::cluster_action))
+    warnings.push_back(principal + " will lose CLUSTER_ACTION. A broker with this principal will stop replicating.");
+  if (user.credentials.empty())
+    warnings.push_back(
+        principal +
+        " has no SCRAM credential. Its ACLs may belong to a client that uses mTLS, Kerberos, OAuth or PLAIN.");
+  return warnings;
 }
 
 void delete_acls_and_quotas(net::client& client, const user_profile& user) {

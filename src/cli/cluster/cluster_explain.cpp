@@ -1,4 +1,5 @@
 // jackdaw cluster explain
+#include <algorithm>
 #include <utility>
 
 #include "cluster.hpp"
@@ -60,7 +61,8 @@ void explain_cluster(context& ctx, const explain_cluster_options& o) {
     ctx.print(rows);
     return;
   }
-  if (found.empty() && of_nodes.empty()) {
+  const auto is_about_groups = [](const node_problem& p) { return std::string_view(p.name) == "groups_not_checked"; };
+  if (found.empty() && std::ranges::all_of(of_nodes, is_about_groups)) {
     ctx.note(counted(count, "partition") + (count == 1 ? " is" : " are") +
              " healthy: led by the preferred replica, with all replicas in sync");
   }

@@ -1,6 +1,7 @@
 // jackdaw group list
 #include "group.hpp"
 
+#include <algorithm>
 #include <cstdio>
 
 #include "jackdaw/admin/group_lag.hpp"
@@ -61,6 +62,10 @@ void list(context& ctx, const list_groups_options& o) {
   const bool is_filtered = !o.states.empty() || !o.types.empty() || o.topic;
   if (rows.empty()) ctx.note(is_filtered ? "no matching groups" : "no groups found");
   if (!rows.empty() || ctx.is_json()) ctx.print(rows);
+  // An unknown lag is null, but a group whose offsets are unknown has no row.
+  const auto lacks_offsets = [](const omission& one) { return one.node == broker_id{}; };
+  if (o.topic && std::ranges::any_of(omitted, lacks_offsets))
+    throw failure(exit_status::failed, "some groups of topic " + *o.topic + " may be missing");
 }
 
 }  // namespace

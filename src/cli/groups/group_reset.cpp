@@ -1,7 +1,10 @@
 // jackdaw group reset
+#include <algorithm>
+
 #include "group.hpp"
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/group_changes.hpp"
+#include "jackdaw/admin/group_story.hpp"
 #include "jackdaw/admin/offset_reset.hpp"
 #include "jackdaw/admin/static_members.hpp"
 #include "kit/terminal.hpp"
@@ -120,6 +123,15 @@ void check_members(context& ctx, const group_description& group, const reset_opt
   ctx.note(active.text);
 }
 
+void remove_stopped_members(context& ctx, coordinators& directory, const group_description& group) {
+  std::chrono::milliseconds wait = static_rejoin_timeout;
+  if (ctx.is_timeout_given) wait = std::max(wait, ctx.client().options().request_timeout);
+  ctx.note("removing static members: " + instance_ids_text(group) +
+           ". They are treated as stopped unless they rejoin within " + format_duration(wait.count()) +
+           "; for a longer heartbeat interval, set --timeout");
+  remove_static_members(directory, group, wait);
+}
+
 void reset(context& ctx, const reset_options& o) {
   auto target = parse_target(o);
   auto selection = parse_selection(o.topics);
@@ -140,10 +152,7 @@ void reset(context& ctx, const reset_options& o) {
   }
   plan_moves(client, target, selection, all);
   // After the plan, so that an invalid argument removes no member.
-  if (o.execute && !group.is_inactive()) {
-    ctx.note("removing static members, and checking that they do not rejoin: " + instance_ids_text(group));
-    remove_static_members(directory, group);
-  }
+  if (o.execute && !group.is_inactive()) remove_stopped_members(ctx, directory, group);
   if (o.execute) move_offsets(directory, o.name, is_share, all);
   print_moves(ctx, o, all);
   if (o.execute) ctx.note(group_named(o.name) + ": offsets reset");
@@ -170,7 +179,10 @@ void declare_reset(command verb, reset_options& o) {
   verb.add_flag("--remove-static-members", o.removes_static_members,
                 "First remove stopped members that have a group.instance.id");
   verb.add_flag("--execute", o.execute, "Apply the reset (default: dry run)");
-  verb.footer("Out-of-range offsets are clamped to the start or end of the log.");
+  verb.footer(
+      "Out-of-range offsets are clamped to the start or end of the log.\n"
+      "--remove-static-members fails if a member rejoins within 6 seconds. A running consumer rejoins only after its "
+      "next heartbeat, so set --timeout above a longer heartbeat.interval.ms.");
 }
 
 }  // namespace

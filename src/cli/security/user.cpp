@@ -5,6 +5,7 @@
 #include "jackdaw/admin/user_rotation.hpp"
 #include "jackdaw/base/counted.hpp"
 #include "jackdaw/security/sasl.hpp"
+#include "kit/terminal.hpp"
 #include "kit/text_input.hpp"
 #include "kit/verbs.hpp"
 #include "login_place.hpp"
@@ -97,6 +98,7 @@ struct remove_user_options {
   std::string mechanism;
   bool revokes_tokens = false;
   bool purges = false;
+  bool yes = false;
 };
 
 // The only administrator would lock everyone out.
@@ -121,11 +123,29 @@ void remove_credentials(context& ctx, const remove_user_options& o) {
                    : "cannot confirm that the user's delegation tokens are revoked; see: jackdaw token list");
 }
 
+// Certificates, Kerberos, OAuth and delegation tokens map to a principal that only the broker knows.
+bool is_principal_known(const net::client_security& own) {
+  return !own.identity.is_delegated && (own.mechanism == "PLAIN" || own.mechanism.starts_with("SCRAM-"));
+}
+
+void confirm_purge(net::client& client, const user_profile& user) {
+  if (user.acls.empty()) return;
+  const bool may_be_caller = !is_principal_known(client.options().security);
+  std::string warnings;
+  for (const auto& warning : purge_warnings(user, fetch_access_rules(client), may_be_caller))
+    warnings += warning + '\n';
+  if (warnings.empty()) return;
+  const auto answer = confirm(warnings + "Delete " + acls_and_quotas_text(user) + "?");
+  if (!answer) throw usage(warnings + "Nothing was deleted. Add --yes to confirm.");
+  if (!*answer) throw failure(exit_status::failed, "cancelled; nothing was deleted");
+}
+
 void remove_user(context& ctx, const remove_user_options& o) {
   if (o.purges && !o.mechanism.empty()) throw usage("--purge and --mechanism cannot be combined");
   reject_own_removal(ctx.client().options().security, o);
   if (!o.purges) return remove_credentials(ctx, o);
   const auto user = read_user_profile(ctx.client(), o.name);
+  if (!o.yes) confirm_purge(ctx.client(), user);
   // An earlier run may have removed the credentials and left the rest.
   const auto removed = attempt([&] { remove_credentials(ctx, o); });
   if (!removed && (removed.error().status != exit_status::not_found || user.is_empty())) throw failure(removed.error());
@@ -162,6 +182,7 @@ void add_user_noun(command app, context& ctx) {
         verb.add_flag("--revoke-tokens", o.revokes_tokens,
                       "Revoke the delegation tokens even if --mechanism leaves the user a credential");
         verb.add_flag("--purge", o.purges, "Also delete the user's ACLs and quotas");
+        verb.add_flag("-y,--yes", o.yes, "Purge without confirmation, even if other clients can be affected");
       },
       remove_user);
 }

@@ -101,6 +101,14 @@ class GroupLag(unittest.TestCase):
         self.assert_exits(reset, 1, "still has the member 'pod-0'")
         self.assertEqual(self.members_and_offset(), (1, 2))
 
+    def test_timeout_extends_the_wait_for_a_long_heartbeat_interval(self):
+        self.join(instance='pod-0')
+        reset = self.reset('--remove-static-members', '--execute', '--timeout', '40s')
+        wait_until(lambda: not self.rows('group', 'describe', self.name)[0]['members'], 'the removal')
+        self.assertRaises(subprocess.TimeoutExpired, reset.wait, 7)
+        self.join(instance='pod-0')
+        self.assert_exits(reset, 1, "still has the member 'pod-0'")
+
     def test_reset_removes_no_member_if_one_is_dynamic(self):
         self.join('static', 'pod-0')
         self.join('dynamic')

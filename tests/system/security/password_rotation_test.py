@@ -52,7 +52,9 @@ class PasswordRotation(unittest.TestCase):
 
     def test_purge_completes_an_earlier_removal(self):
         self.jackdaw('user', 'remove', 'billing')
-        self.jackdaw('user', 'remove', 'billing', '--purge')
+        self.jackdaw('user', 'remove', 'billing', '--purge', status=2)   # the ACLs could belong to a certificate
+        self.assertEqual(len(self.entries('billing')), 6)
+        self.jackdaw('user', 'remove', 'billing', '--purge', '--yes')
         self.assertEqual(self.entries('billing'), [])
         self.jackdaw('user', 'remove', 'billing', '--purge', status=4)
         self.jackdaw('user', 'remove', '*', '--purge', status=2)
@@ -64,6 +66,8 @@ class PasswordRotation(unittest.TestCase):
         self.jackdaw('acl', 'add', 'billing', 'read', '--group', 'own')
         rows = json.loads(self.run_as(self.old, '-o', 'json', 'group', 'list').stdout)
         self.assertEqual([(row['group'], row['lag']) for row in rows], [('own', 1)])
+        rows = json.loads(self.run_as(self.old, '-o', 'json', 'cluster', 'explain').stdout)
+        self.assertIn('groups_not_checked', [row['problem'] for row in rows])
 
 
 if __name__ == '__main__':
