@@ -14,7 +14,7 @@ found_log checkpoints_of(log::log_directory& directory, std::size_t index, const
 
 }  // namespace
 
-result<log_inventory> take_inventory(log::disk& d, log::log_directory& directory, std::size_t index) {
+result<log_inventory> take_inventory(log::log_directory& directory, std::size_t index) {
   log_inventory found;
   const auto partitions = directory.scan(false);
   if (!partitions) return partitions.error();

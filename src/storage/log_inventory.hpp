@@ -17,6 +17,6 @@ struct log_inventory {
 };
 
 // The survey of a directory's logs. It only reads, and opens no log.
-result<log_inventory> take_inventory(log::disk& d, log::log_directory& directory, std::size_t index);
+result<log_inventory> take_inventory(log::log_directory& directory, std::size_t index);
 
 }  // namespace jackdaw::storage

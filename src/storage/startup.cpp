@@ -55,7 +55,7 @@ result<std::unique_ptr<data_directories>> data_directories::open(log::disk& d, c
   for (std::size_t i = 0; i < config.log_dirs.size(); ++i) {
     auto directory = node.lock_log_dir(i);
     // The logs' own survey and migration, which need the lock. reconcile() decides what happens to them.
-    auto logs = directory ? take_inventory(d, **directory, i) : directory.error();
+    auto logs = directory ? take_inventory(**directory, i) : directory.error();
     if (logs) logs = migrate_checkpoints(d, **directory, std::move(*logs));
     if (logs) {
       node.add_log_dir(std::move(*directory), std::move(*logs));
