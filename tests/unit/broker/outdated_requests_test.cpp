@@ -91,8 +91,10 @@ TEST_F(kafkajs_transaction, is_not_confused_with_a_client_that_has_fixed_version
 }
 
 TEST_F(kafkajs_transaction, is_not_confused_with_a_client_that_negotiates_on_each_connection) {
-  for (const auto at : {far, near}) handshake_at(at);
+  handshake_at(far);
   ASSERT_NO_FATAL_FAILURE(begin_first());
+  wait();
+  handshake_at(near);
   expect_late_end_is_rejected();
 }
 
