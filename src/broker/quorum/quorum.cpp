@@ -159,6 +159,8 @@ void quorum::on_message(const peer_address& from, const peer_origin& origin, byt
   release_check::sender process{from.id, from.incarnation, origin.protocol_number, registration};
   // A forwarded message has the number of the forwarding node.
   if (origin.protocol_number == 0 && origin.accepts_replies) process.probe = prober_.on_message(from, registration);
+  // A leader cannot join an old cluster, and would fence the brokers whose messages it dropped.
+  if (process.probe == probe_result::pending && raft_->is_leader()) process.probe = probe_result::unknown;
   if (message.empty()) {
     // Brokers exchange only keepalives, so an old one is logged here. Its address is still needed.
     static_cast<void>(accepts_release(from, process, nullptr));

@@ -57,8 +57,14 @@ probe_result release_probes::result_of(const process_id& id, probe_kind kind, ti
   if (found == processes_.end()) return probe_result::unknown;
   if (found->second.outcome != probe_result::unknown) return found->second.outcome;
   const auto& made = found->second.by_kind.at(std::to_underlying(kind));
-  const bool is_pending = made.is_in_flight && made.count == 1 && now < made.last_begun + probe_wait_max;
-  return is_pending ? probe_result::pending : probe_result::unknown;
+  if (!made.is_in_flight || made.count != 1 || now >= made.last_begun + probe_wait_max) return probe_result::unknown;
+  // Behind a firewall, each restart of the node would wait in vain.
+  const bool was_unanswered = std::ranges::any_of(processes_, [&](const auto& entry) {
+    const auto& [other, probed] = entry;
+    return other.first == id.first && other != id && probed.outcome == probe_result::unknown &&
+           probed.by_kind.at(std::to_underlying(kind)).count != 0;
+  });
+  return was_unanswered ? probe_result::unknown : probe_result::pending;
 }
 
 }  // namespace jackdaw::broker

@@ -51,6 +51,16 @@ TEST(release_probes, an_unanswered_probe_is_pending_for_two_seconds) {
   EXPECT_TRUE(probes.try_begin(probed_process, probe_kind::broker, start)) << "a held probe blocks no other";
 }
 
+TEST(release_probes, a_restarted_node_does_not_wait_if_its_previous_probe_was_unanswered) {
+  release_probes probes;
+  const release_probes::process_id restarted{broker_id{1}, uuid{2, 2}};
+  for (const auto& process : {probed_process, restarted}) {
+    probes.add(process);
+    ASSERT_TRUE(probes.try_begin(process, probe_kind::broker, {}));
+  }
+  EXPECT_EQ(probes.result_of(restarted, probe_kind::broker, {}), probe_result::unknown);
+}
+
 TEST(release_probes, failures_are_unknown_and_end_after_three_attempts) {
   release_probes probes;
   probes.add(probed_process);
