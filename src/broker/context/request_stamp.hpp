@@ -21,8 +21,7 @@ struct request_stamp {
   time_point sent_after{};
   // The request was rejected once, and its connection stayed open afterwards.
   bool is_rechecked = false;
-  bool skips_api_versions = false;    // its connection has had no ApiVersions request
-  bool needs_broker_retries = false;  // entry/kafkajs.hpp
+  bool is_never_retried = false;  // by its client (entry/kafkajs.hpp)
 };
 
 // Estimates when a connection's requests were sent. A request that follows a silence may be a retransmission from a

@@ -19,16 +19,7 @@ struct key_use {
   std::uint64_t sequence = 0;
   time_point arrived{};
   time_point executed{};
-  // Of this use or an earlier one.
-  bool has_skipped_api_versions = false;
-  bool has_added_partitions_with_v0 = false;
 };
-
-// After a failed EndTxn, KafkaJS sends nothing more in that epoch, so a late one cannot complete a later transaction.
-bool is_from_kafkajs(const key_use& last, const request_stamp& stamp) {
-  return stamp.needs_broker_retries && last.has_added_partitions_with_v0 &&
-         (last.has_skipped_api_versions || stamp.skips_api_versions);
-}
 
 // Whether `last` may be a later request of the client that sent `stamp`.
 bool may_supersede(const key_use& last, fence_rule rule, const request_stamp& stamp, time_point now) {
@@ -39,7 +30,7 @@ bool may_supersede(const key_use& last, fence_rule rule, const request_stamp& st
   }
   if (last.connection == stamp.connection) return last.sequence > stamp.sequence;
   if (rule == fence_rule::shared) return last.arrived > stamp.sent_after;
-  const bool is_awaited = stamp.is_rechecked && (rule == fence_rule::exclusive || is_from_kafkajs(last, stamp));
+  const bool is_awaited = stamp.is_rechecked && (rule == fence_rule::exclusive || stamp.is_never_retried);
   return last.executed > (is_awaited ? stamp.arrived : stamp.sent_after);
 }
 
@@ -98,7 +89,7 @@ bool request_fence::is_outdated(const fenced_request& r, const request_stamp& st
   const auto history_start = std::max(known_from_, history_->forgotten_until);
   const bool may_be_retransmitted = !stamp.is_rechecked && now < history_start + fence_generation_age;
   const auto sent = may_be_retransmitted ? stamp.sent_after : stamp.arrived;
-  if (sent + client_timeout_min < history_start && !r.changes_nothing) return true;
+  if (sent + client_timeout_min < history_start && !(stamp.is_rechecked && stamp.is_never_retried)) return true;
   const auto* end = r.superseded_by ? history_->find(*r.superseded_by) : nullptr;
   if (end != nullptr && end->executed > stamp.arrived + client_timeout_min) return true;
   return std::ranges::any_of(r.keys, [&](fence_key key) {
@@ -115,18 +106,12 @@ fence_verdict request_fence::admit(const fenced_request& r, time_point now) {
     history_->record_rejected(*r.stamp);
     return fence_verdict::outdated;
   }
-  const auto stamp = r.stamp.value_or(request_stamp{.arrived = now});
+  const key_use use = r.stamp ? key_use{r.stamp->connection, r.stamp->sequence, r.stamp->arrived, now}
+                              : key_use{.arrived = now, .executed = now};
   for (const auto key : r.keys) {
-    const auto* found = history_->find(key);
-    const auto last = found != nullptr ? *found : key_use{.arrived = time_point::min()};
-    const key_use use{stamp.connection,
-                      stamp.sequence,
-                      stamp.arrived,
-                      now,
-                      last.has_skipped_api_versions || stamp.skips_api_versions,
-                      last.has_added_partitions_with_v0 || r.is_add_partitions_v0};
     // Concurrent requests are admitted out of order, and the latest arrival must not be forgotten.
-    history_->record(key, r.rule == fence_rule::shared && last.arrived > use.arrived ? last : use, now);
+    const auto* last = r.rule == fence_rule::shared ? history_->find(key) : nullptr;
+    history_->record(key, last != nullptr && last->arrived > use.arrived ? *last : use, now);
   }
   return fence_verdict::admitted;
 }

@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
-#include <string_view>
 #include <vector>
 
 #include "context/request_stamp.hpp"
@@ -38,12 +37,6 @@ struct fenced_request {
   std::vector<fence_key> keys{};
   // A key that the request does not change, but whose later change makes it outdated.
   std::optional<fence_key> superseded_by{};
-  // With a connection that skips ApiVersions and an EndTxn v1, this identifies KafkaJS. Clients with fixed versions use
-  // the same one for both APIs, and all others send ApiVersions on each connection.
-  bool is_add_partitions_v0 = false;
-  // The transactional ID of an EndTxn that changes only an ongoing transaction, and whether it has none.
-  std::string_view ended_transaction{};
-  bool changes_nothing = false;
   fence_verdict verdict = fence_verdict::admitted;  // for the way back to the broker
 };
 

@@ -61,8 +61,7 @@ std::vector<std::byte> encode_stamp(const shard_state& shard, const request_stam
   message.arrived_ns = stamp.arrived.time_since_epoch().count();
   message.sent_after_ns = stamp.sent_after.time_since_epoch().count();
   message.is_rechecked = stamp.is_rechecked;
-  message.skips_api_versions = stamp.skips_api_versions;
-  message.needs_broker_retries = stamp.needs_broker_retries;
+  message.is_never_retried = stamp.is_never_retried;
   return protocol::encode_message(message, 0);
 }
 
@@ -80,8 +79,7 @@ std::optional<fenced_request> decode_stamp(const protocol::envelope_request& env
                             time_of(m->arrived_ns),
                             time_of(m->sent_after_ns),
                             m->is_rechecked,
-                            m->skips_api_versions,
-                            m->needs_broker_retries};
+                            m->is_never_retried};
   return fenced_request{.stamp = stamp, .term = raft_term{m->controller_epoch}};
 }
 

@@ -61,7 +61,7 @@ bool is_idempotent_registry_call(const request& r) {
 
 duration longest_wait(const request& r, const request_stamp& stamp, protocol::api_key key, duration limit) {
   if (is_idempotent_registry_call(r)) return 3 * limit;  // many registry clients do not retry
-  if (stamp.needs_broker_retries) return 5 * limit;      // markers can wait for a broker to be fenced
+  if (stamp.is_never_retried) return 5 * limit;          // markers can wait for a broker to be fenced
   const auto requested_timeout_ms = timeout_ms_of(r, key);
   return requested_timeout_ms > 0 ? std::min<duration>(limit, std::chrono::milliseconds(requested_timeout_ms)) : limit;
 }
@@ -90,11 +90,11 @@ void withdraw_join(shard_state& shard, const request& r) {
 
 // Requests after which a client has to look for another coordinator when this broker stops. Clients do so if they are
 // told while they are connected; some that only see the connection break wait for ever (kafka-python 3.0). Requests
-// about all groups are answered: this broker coordinates none by then. So is LeaveGroup, which a client would not
-// repeat elsewhere.
+// about all groups are answered: this broker coordinates none by then. So are LeaveGroup and other requests that a
+// client would not repeat elsewhere.
 bool is_for_named_coordinator(const request& r, const api_entry& entry) {
   return entry.by == answerer::coordinator && entry.callers == audience::clients && entry.answer_own_part == nullptr &&
-         entry.key != protocol::api_key::leave_group && r.came_directly();
+         entry.key != protocol::api_key::leave_group && r.came_directly() && !is_never_retried(r);
 }
 
 }  // namespace
@@ -107,16 +107,14 @@ void forwarding::pass_on(request_ptr r, const api_entry& entry) {
   const auto self = shard_.node_id();
   // An excluded broker still forwards other requests, because KafkaJS cannot recover a transaction that is redirected.
   const bool moves_group = is_group_heartbeat(entry.key) && is_excluded(*shard_.image, self);
-  const bool needs_retries = needs_broker_retries(*r);
-  const bool is_redirected = !needs_retries && is_for_named_coordinator(*r, entry) &&
-                             (has_handed_over_ || is_leaving(*shard_.image, self) || moves_group);
+  const bool is_redirected =
+      is_for_named_coordinator(*r, entry) && (has_handed_over_ || is_leaving(*shard_.image, self) || moves_group);
   note_transaction(*r, entry.key, is_redirected);
   if (is_redirected) {
     if (entry.key == protocol::api_key::join_group) withdraw_join(shard_, *r);
     return refuse(n, {std::move(r), &entry});
   }
-  auto stamp = stamp_of(n, *r, entry);
-  stamp.needs_broker_retries = needs_retries;
+  const auto stamp = stamp_of(n, *r, entry);
   const auto give_up = shard_.now.steady + longest_wait(*r, stamp, entry.key, controller_wait_max);
   start_timeout(n, *r);
   passed p{std::move(r), &entry, give_up, stamp};
@@ -258,7 +256,7 @@ void forwarding::on_response_lost(number n, passed p) {
     p.give_up = shard_.now.steady + controller_wait_max;
     return retry(n, std::move(p));
   }
-  if (p.entry->is_idempotent || p.stamp.needs_broker_retries || is_idempotent_registry_call(*p.r))
+  if (p.entry->is_idempotent || p.stamp.is_never_retried || is_idempotent_registry_call(*p.r))
     return retry(n, std::move(p));
   if (outage_.since()) require_full_heartbeat(*p.r);
   refuse(n, std::move(p));

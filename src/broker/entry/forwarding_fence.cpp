@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "forwarding.hpp"
+#include "kafkajs.hpp"
 #include "request_checks.hpp"
 
 namespace jackdaw::broker {
@@ -34,7 +35,7 @@ request_stamp forwarding::stamp_of(number n, const request& r, const api_entry& 
           arrived,
           is_fenced ? std::min(arrived, c->send_times.on_request(now)) : now,
           false,
-          !c->api_versions_version};
+          is_never_retried(r)};
 }
 
 bool forwarding::awaits_recheck(const connection& c) const {

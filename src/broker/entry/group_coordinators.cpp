@@ -25,6 +25,17 @@ std::optional<broker_id> coordinator_of(const metadata::image& image, coordinato
   return serving[static_cast<std::size_t>(protocol::coordinator_partition(key, count).value())];
 }
 
+std::optional<broker_id> stable_coordinator_of(const metadata::image& image, coordinator::state_topic topic,
+                                               std::string_view key, const std::set<broker_id>& unavailable) {
+  if (const auto* found = image.find_topic(coordinator::name_of(topic))) {
+    for (const auto id : found->partition(protocol::coordinator_partition(key, found->partition_count())).replicas) {
+      const auto* b = image.find_broker(id);
+      if (b != nullptr && !b->fenced && !b->shutting_down && !unavailable.contains(id)) return id;
+    }
+  }
+  return coordinator_of(image, topic, key, unavailable);
+}
+
 bool is_leaving(const metadata::image& image, broker_id id) {
   const auto* b = image.find_broker(id);
   return b != nullptr && b->shutting_down;

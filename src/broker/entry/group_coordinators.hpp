@@ -20,6 +20,10 @@ namespace jackdaw::broker {
 // serves. `unavailable` brokers are skipped; no controller could fence them.
 std::optional<broker_id> coordinator_of(const metadata::image& image, coordinator::state_topic topic,
                                         std::string_view key, const std::set<broker_id>& unavailable = {});
+// The first running replica of that partition. An exclusion does not change it, and an excluded broker still forwards
+// transaction requests.
+std::optional<broker_id> stable_coordinator_of(const metadata::image& image, coordinator::state_topic topic,
+                                               std::string_view key, const std::set<broker_id>& unavailable = {});
 
 // Removes the rows that another broker than this one coordinates.
 template <class Rows, class Key>

@@ -12,17 +12,21 @@ inline bool has_kafkajs_handshake(const request& r) {
   return from != nullptr && from->api_versions_version.value_or(2) == 2;
 }
 
-// KafkaJS looks up the coordinator before each of these requests, and retries neither, so the broker retries for it.
-// Some older clients match too. That is harmless, because the fence needs more evidence (controller/request_fence.hpp).
-inline bool needs_broker_retries(const request& r) {
+// Older Java, sarama and franz-go can have that handshake too, so a workaround that is unsafe for them needs the client
+// ID, which is "kafkajs" by default.
+inline bool is_named_kafkajs(const request& r) { return has_kafkajs_handshake(r) && r.client_id().contains("kafkajs"); }
+
+// KafkaJS looks up the coordinator before each of these requests, and retries neither. After a failed EndTxn, it sends
+// nothing more in that epoch, so a late one cannot complete a later transaction.
+inline bool is_never_retried(const request& r) {
   const auto key = r.api().key;
   return (key == protocol::api_key::end_txn || key == protocol::api_key::add_offsets_to_txn) && r.version() == 1 &&
-         has_kafkajs_handshake(r);
+         is_named_kafkajs(r);
 }
 
-// Gives the fence that evidence. AddPartitionsToTxn v0 has the format of v1, the highest that KafkaJS supports.
-inline bool is_offered_only_v0(protocol::api_key key, std::int16_t api_versions_version) {
-  return key == protocol::api_key::add_partitions_to_txn && api_versions_version == 2;
+// For FindCoordinator. With another client ID, the fence can reject KafkaJS's EndTxn after its coordinator has moved.
+inline bool needs_stable_coordinator(const request& r) {
+  return r.version() == 2 && has_kafkajs_handshake(r) && !is_named_kafkajs(r);
 }
 
 }  // namespace jackdaw::broker

@@ -18,10 +18,6 @@ bool passes_fence(shard_state& control_shard, request& r) {
     if (entry->is_fenced() && entry->callers != audience::nodes)
       fence_by(r, fence_rule::shared, fence_key_of(r, "admin", r.client_id()));
   }
-  if (auto* groups = control_shard.groups(); groups != nullptr && !fencing.ended_transaction.empty()) {
-    const auto* stored = groups->groups().newest().transactions().find(fencing.ended_transaction);
-    fencing.changes_nothing = stored != nullptr && stored->state != metadata::transaction_state::ongoing;
-  }
   fencing.verdict = fence->admit(fencing, control_shard.env.read_clock());
   return fencing.verdict == fence_verdict::admitted;
 }

@@ -63,11 +63,11 @@ bool is_plain_heartbeat(const Answer& a) {
 // The broker retries for a client that does not. A resent EndTxn can find its markers still being written.
 inline bool may_resend(request& r, protocol::error_code error) {
   const auto& stamp = r.fencing().stamp;
-  const bool needs_retries = stamp && stamp->needs_broker_retries;
+  const bool is_never_retried = stamp && stamp->is_never_retried;
   if (error == protocol::error_code::concurrent_transactions)
-    return needs_retries && r.api().key == protocol::api_key::end_txn;
+    return is_never_retried && r.api().key == protocol::api_key::end_txn;
   return error == protocol::error_code::not_coordinator &&
-         (needs_retries || r.home().find_api(static_cast<std::int16_t>(r.api().key))->is_repeatable);
+         (is_never_retried || r.home().find_api(static_cast<std::int16_t>(r.api().key))->is_repeatable);
 }
 
 // On shard 0. Calls `done` with the answer once the leadership is confirmed, with no_coordinator() if it is lost first,

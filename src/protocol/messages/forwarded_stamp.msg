@@ -11,5 +11,4 @@ fields
   arrived_ns: int64
   sent_after_ns: int64
   is_rechecked: boolean
-  needs_broker_retries: boolean tag 0
-  skips_api_versions: boolean tag 1
+  is_never_retried: boolean tag 0

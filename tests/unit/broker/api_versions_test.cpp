@@ -47,8 +47,7 @@ TEST_F(api_versions, each_version_lists_the_whole_table) {
       const auto& row = expected[i];
       EXPECT_EQ(answer.api_keys[i].api_key, static_cast<std::int16_t>(row.key));
       EXPECT_EQ(answer.api_keys[i].min_version, row.advertised_min);
-      const bool identifies_kafkajs = v == 2 && row.key == api_key::add_partitions_to_txn;
-      EXPECT_EQ(answer.api_keys[i].max_version, identifies_kafkajs ? 0 : row.version_max);
+      EXPECT_EQ(answer.api_keys[i].max_version, row.version_max);
     }
     EXPECT_EQ(answer.finalized_features.empty(), v < 3);
   }

@@ -35,7 +35,7 @@ class cluster_client {
     header.api_version = version;
     const correlation_id number{++last_correlation_};
     header.correlation_id = number;
-    header.client_id = "client";
+    header.client_id = client_id_;
     const auto frame = protocol::encode_request_frame(std::move(header), request);
     EXPECT_TRUE(frame) << to_string(frame.error());
     auto bytes = std::make_shared<buffer>(frame->size() - sizeof(std::int32_t));
@@ -46,6 +46,7 @@ class cluster_client {
                     });
     return answer;
   }
+  void set_client_id(std::string id) { client_id_ = std::move(id); }
   // The node has died: its connections with it.
   void forget(broker_id id) {
     std::erase_if(connections_, [id](const auto& c) { return c.first.first == id; });
@@ -81,6 +82,7 @@ class cluster_client {
   test_cluster& cluster_;
   std::string listener_;
   std::string address_;
+  std::string client_id_ = "client";
   std::map<std::pair<broker_id, std::uint32_t>, broker::connection_id> connections_;
   std::int32_t last_correlation_ = 0;
 };

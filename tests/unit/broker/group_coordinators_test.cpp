@@ -4,6 +4,7 @@
 #include <set>
 
 #include "forwarding_fixture.hpp"
+#include "jackdaw/metadata/image_builder.hpp"
 #include "jackdaw/protocol/coordinator_partition.hpp"
 #include "jackdaw/protocol/messages/find_coordinator.hpp"
 #include "jackdaw/protocol/messages/heartbeat.hpp"
@@ -161,6 +162,27 @@ TEST_F(group_coordinators, a_broker_that_died_is_not_named) {
   client.forget(far);
   ASSERT_TRUE(cluster.run_until([this] { return cluster.state(near, 1).image->find_broker(far)->fenced; }));
   for (const auto named : find(near)) EXPECT_NE(named, far);
+}
+
+TEST_F(group_coordinators, an_exclusion_does_not_move_a_stable_coordinator) {
+  const broker_id slow{1};
+  const broker_id healthy{2};
+  metadata::image_builder builder(metadata::image::empty());
+  for (const auto id : {slow, healthy}) {
+    metadata::broker_registered b{id, broker_epoch{id.value()}, uuid{1, 1}, {}, {}};
+    if (id == slow) b.excluded_by = {healthy};
+    ASSERT_TRUE(builder.apply(b));
+  }
+  metadata::partition_created p;
+  p.topic = uuid{7, 7};
+  p.partition = partition_id{0};
+  p.state.leader = healthy;
+  p.state.replicas = p.state.isr = metadata::broker_list{slow, healthy};
+  ASSERT_TRUE(builder.apply(metadata::topic_created{"__transaction_state", p.topic}) && builder.apply(p));
+  const auto image = builder.finish({raft_index{3}, raft_term{1}}).after;
+  EXPECT_EQ(broker::coordinator_of(*image, state_topic::transactions, "tx"), healthy);
+  EXPECT_EQ(broker::stable_coordinator_of(*image, state_topic::transactions, "tx"), slow);
+  EXPECT_EQ(broker::stable_coordinator_of(*image, state_topic::transactions, "tx", {slow}), healthy);
 }
 
 TEST_F(group_coordinators, nobody_coordinates_where_nobody_serves) {

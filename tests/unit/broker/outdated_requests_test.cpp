@@ -2,7 +2,6 @@
 #include "forwarding_fixture.hpp"
 #include "jackdaw/protocol/messages/add_offsets_to_txn.hpp"
 #include "jackdaw/protocol/messages/add_partitions_to_txn.hpp"
-#include "jackdaw/protocol/messages/api_versions.hpp"
 #include "jackdaw/protocol/messages/end_txn.hpp"
 #include "jackdaw/protocol/messages/init_producer_id.hpp"
 #include "jackdaw/protocol/messages/list_groups.hpp"
@@ -43,38 +42,17 @@ class outdated_requests : public forwarding {
   std::int16_t version = 3;
 };
 
-// Its EndTxn is v1, as in some older clients that retry.
 class kafkajs_transaction : public outdated_requests {
  protected:
-  void begin_first(std::int16_t add_partitions_version = 0) {
+  void begin_first() {
     version = 1;
-    auto topic = create("t", -1);
-    topic.topics[0].replication_factor = -1;
-    topic.topics[0].assignments.emplace_back().broker_ids = {near};
-    ask<protocol::create_topics_response>(far, 0, 7, topic);
+    client.set_client_id("orders-kafkajs");
     ASSERT_NO_FATAL_FAILURE(init_producer(far));
-    protocol::add_partitions_to_txn_request add;
-    add.v3_and_below_transactional_id = "tx";
-    add.v3_and_below_producer_id = end.producer_id.value();
-    add.v3_and_below_producer_epoch = end.producer_epoch.value();
-    add.v3_and_below_topics.emplace_back().name = "t";
-    add.v3_and_below_topics.back().partitions.emplace_back(0);
-    ask<protocol::add_partitions_to_txn_response>(far, 0, add_partitions_version, add);
-    ASSERT_EQ(stored_state(), metadata::transaction_state::ongoing);
-  }
-  void handshake_at(broker_id at) { ask<protocol::api_versions_response>(at, 0, 2, protocol::api_versions_request{}); }
-  void expect_late_end_is_rejected() {
-    wait();
-    ASSERT_EQ(end_at(near), error_code::none);
-    wait();
-    ASSERT_EQ(begin_at(near), error_code::none);
-    EXPECT_EQ(end_at(far), error_code::not_coordinator);
-    EXPECT_EQ(stored_state(), metadata::transaction_state::ongoing);
+    ASSERT_EQ(begin_at(far), error_code::none);
   }
 };
 
 TEST_F(kafkajs_transaction, follows_its_coordinator_to_idle_connections) {
-  handshake_at(far);
   ASSERT_NO_FATAL_FAILURE(begin_first());
   ASSERT_EQ(begin_at(near), error_code::none);
   for (const auto at : {far, near}) {
@@ -85,19 +63,6 @@ TEST_F(kafkajs_transaction, follows_its_coordinator_to_idle_connections) {
   }
 }
 
-TEST_F(kafkajs_transaction, is_not_confused_with_a_client_that_has_fixed_versions) {
-  ASSERT_NO_FATAL_FAILURE(begin_first(1));
-  expect_late_end_is_rejected();
-}
-
-TEST_F(kafkajs_transaction, is_not_confused_with_a_client_that_negotiates_on_each_connection) {
-  handshake_at(far);
-  ASSERT_NO_FATAL_FAILURE(begin_first());
-  wait();
-  handshake_at(near);
-  expect_late_end_is_rejected();
-}
-
 TEST_F(kafkajs_transaction, completes_at_a_broker_that_is_shutting_down) {
   ASSERT_NO_FATAL_FAILURE(begin_first());
   cluster.hand_over(far, [] {});
@@ -106,7 +71,18 @@ TEST_F(kafkajs_transaction, completes_at_a_broker_that_is_shutting_down) {
 }
 
 TEST_F(kafkajs_transaction, completes_if_the_controller_crashes_before_the_markers_are_written) {
+  auto topic = create("t", -1);
+  topic.topics[0].replication_factor = -1;
+  topic.topics[0].assignments.emplace_back().broker_ids = {near};
+  ask<protocol::create_topics_response>(far, 0, 7, topic);
   ASSERT_NO_FATAL_FAILURE(begin_first());
+  protocol::add_partitions_to_txn_request add;
+  add.v3_and_below_transactional_id = "tx";
+  add.v3_and_below_producer_id = end.producer_id.value();
+  add.v3_and_below_producer_epoch = end.producer_epoch.value();
+  add.v3_and_below_topics.emplace_back().name = "t";
+  add.v3_and_below_topics.back().partitions.emplace_back(0);
+  ask<protocol::add_partitions_to_txn_response>(far, 0, version, add);
   const auto response = client.send<protocol::end_txn_response>(far, 0, version, end);
   ASSERT_TRUE(cluster.run_until([&] { return stored_state() == metadata::transaction_state::prepare_commit; }));
   cluster.kill(*leader(), crash_kind::process);
@@ -114,7 +90,12 @@ TEST_F(kafkajs_transaction, completes_if_the_controller_crashes_before_the_marke
   EXPECT_EQ(response->body.error_code, error_code::none);
 }
 
-TEST_F(outdated_requests, a_late_end_txn_does_not_commit_the_next_transaction) {
+// Older sarama has the API versions of KafkaJS, but retries.
+class late_end_txn : public outdated_requests, public ::testing::WithParamInterface<std::int16_t> {};
+INSTANTIATE_TEST_SUITE_P(versions, late_end_txn, ::testing::Values(std::int16_t{1}, std::int16_t{3}));
+
+TEST_P(late_end_txn, does_not_commit_the_next_transaction) {
+  version = GetParam();
   ASSERT_NO_FATAL_FAILURE(init_producer(far));
   ASSERT_EQ(begin_at(far), error_code::none);
   wait();

@@ -89,12 +89,10 @@ TEST_F(request_fence_rules, rejects_offsets_of_a_transaction_that_has_completed_
   EXPECT_FALSE(admits(offsets, 4000));
 }
 
-TEST_F(request_fence_rules, a_request_that_changes_nothing_may_precede_the_history) {
+TEST_F(request_fence_rules, a_request_that_is_never_retried_may_precede_the_history) {
   auto r = rechecked(sent(fence_rule::transaction, 1, -2000));
   EXPECT_FALSE(admits(r, 10));
-  r.stamp->needs_broker_retries = true;
-  EXPECT_FALSE(admits(r, 10));
-  r.changes_nothing = true;
+  r.stamp->is_never_retried = true;
   EXPECT_TRUE(admits(r, 11));
 }
 

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "entry/api_entry.hpp"
-#include "entry/kafkajs.hpp"
 #include "entry/peer_messages.hpp"
 #include "handlers/handlers.hpp"
 #include "jackdaw/controller/features.hpp"
@@ -51,11 +50,11 @@ bool is_advertised(const api_entry& e, const connection& to, const shard_state& 
   return e.callers == audience::clients && (shard.telemetry.wants_any() || !is_about_telemetry(e));
 }
 
-api_versions_response::api_version version_row(const request& r, const api_entry& e) {
+api_versions_response::api_version version_row(const api_entry& e) {
   api_versions_response::api_version row;
   row.api_key = static_cast<std::int16_t>(e.key);
   row.min_version = e.advertised_min;
-  row.max_version = is_offered_only_v0(e.key, r.version()) ? std::int16_t{0} : e.version_max;
+  row.max_version = e.version_max;
   return row;
 }
 
@@ -91,7 +90,7 @@ void handle_api_versions(request_ptr r) {
     // The client can't know yet which versions this broker answers, so the answer is in the oldest one and names only
     // this api.
     answer.error_code = error_code::unsupported_version;
-    answer.api_keys.push_back(version_row(*r, *self));
+    answer.api_keys.push_back(version_row(*self));
     r->respond_as(0, answer);
     return;
   }
@@ -120,7 +119,7 @@ void handle_api_versions(request_ptr r) {
     c->software_version = asked.client_software_version;
   }
   for (const auto& e : r->home().apis) {
-    if (is_advertised(e, *c, r->home())) answer.api_keys.push_back(version_row(*r, e));
+    if (is_advertised(e, *c, r->home())) answer.api_keys.push_back(version_row(e));
   }
   if (r->version() >= 3) add_features(answer, r->home(), r->version());
   const auto status = static_cast<std::byte>(controller_status_on(r->home()));

@@ -7,6 +7,7 @@
 
 #include "entry/forwarding.hpp"
 #include "entry/group_coordinators.hpp"
+#include "entry/kafkajs.hpp"
 #include "entry/shard_state.hpp"
 #include "handlers/cluster_view.hpp"
 #include "handlers/handler_waits.hpp"
@@ -92,7 +93,10 @@ found_coordinator find_by_key(const request& r, state_topic topic, std::string_v
   if (!r.is_delegated() && image.find_topic(coordinator::name_of(topic)) == nullptr) {
     return {none, "The coordinator's internal topic is being created; try again."};
   }
-  const auto id = coordinator_of(image, topic, key, shard.forwarding->outage().status().unavailable_brokers);
+  const auto& unavailable = shard.forwarding->outage().status().unavailable_brokers;
+  const auto id = topic == state_topic::transactions && needs_stable_coordinator(r)
+                      ? stable_coordinator_of(image, topic, key, unavailable)
+                      : coordinator_of(image, topic, key, unavailable);
   if (!id) return {none, "No broker is available; try again."};
   const auto* endpoint = endpoint_of(*image.find_broker(*id), listener);
   if (endpoint == nullptr) return {none, "The coordinator does not have the listener on which this request arrived."};

@@ -185,7 +185,6 @@ void handle_add_partitions_to_txn(request_ptr r) {
   auto all = wanted(*r, asked);
   // A broker only verifies partitions, or adds them in an epoch that ends with the transaction.
   r->version() >= add_version_many ? skip_fence(*r) : fence_transaction(*r, all.front().claim);
-  r->fencing().is_add_partitions_v0 = r->version() == 0;
   ask_coordinator<added>(
       std::move(r),
       [all = std::move(all)](active_coordinator& host, request&, auto done) mutable {
@@ -307,7 +306,6 @@ void end_transaction(request_ptr r, const protocol::end_txn_request& asked, prod
   core.new_id = new_id;
   fence_transaction(*r, core.claim);
   r->fencing().keys.push_back(key_of_producer(*r, "end", core.claim));
-  if (r->version() < end_version_new_epoch) r->fencing().ended_transaction = asked.transactional_id;
   ask_of<&coordinator::group_coordinator::transactions, producer_answer>(
       std::move(r),
       [core = std::move(core)](transaction_requests& decider, waiter w, now_t now, coordinator_effects& out) mutable {
