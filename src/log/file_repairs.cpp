@@ -1,6 +1,5 @@
 #include "file_repairs.hpp"
 
-#include <algorithm>
 #include <utility>
 
 namespace jackdaw::log {
@@ -27,11 +26,21 @@ result<void> apply_file_repair(disk& d, const std::string& directory, const file
 }  // namespace
 
 planned_directory::planned_directory(disk& d, std::string path, std::vector<directory_entry> entries)
-    : disk_(d), path_(std::move(path)), entries_(std::move(entries)) {}
-
-bool planned_directory::contains(const std::string& name) const {
-  return std::ranges::find(entries_, name, &directory_entry::name) != entries_.end();
+    : disk_(d), path_(std::move(path)) {
+  for (auto& entry : entries) {
+    auto name = entry.name;
+    entries_.emplace(std::move(name), std::move(entry));
+  }
 }
+
+std::vector<directory_entry> planned_directory::list() const {
+  std::vector<directory_entry> all;
+  all.reserve(entries_.size());
+  for (const auto& [name, entry] : entries_) all.push_back(entry);
+  return all;
+}
+
+bool planned_directory::contains(const std::string& name) const { return entries_.contains(name); }
 
 std::optional<std::string> planned_directory::name_on_disk(const std::string& name) const {
   const auto changed = names_on_disk_.find(name);
@@ -50,24 +59,20 @@ result<std::shared_ptr<file>> planned_directory::open(const std::string& name) c
   return disk_.open(path_ + '/' + *source, open_mode::read_existing);
 }
 
-bool planned_directory::erase_entry(const std::string& name) {
-  return std::erase_if(entries_, [&name](const directory_entry& entry) { return entry.name == name; }) != 0;
-}
-
 void planned_directory::remove(const std::string& name) {
-  if (erase_entry(name)) repairs_.push_back({file_repair::operation::remove, name});
+  if (entries_.erase(name) != 0) repairs_.push_back({file_repair::operation::remove, name});
 }
 
 void planned_directory::rename(const std::string& name, const std::string& new_name) {
-  if (!erase_entry(name)) return;
-  if (!contains(new_name)) entries_.push_back({new_name});
+  if (entries_.erase(name) == 0) return;
+  entries_.emplace(new_name, directory_entry{new_name});
   names_on_disk_.insert_or_assign(new_name, name_on_disk(name));
   repairs_.push_back({file_repair::operation::rename, name, new_name});
 }
 
 void planned_directory::create_empty(const std::string& name) {
   if (contains(name)) return;
-  entries_.push_back({name});
+  entries_.emplace(name, directory_entry{name});
   names_on_disk_.insert_or_assign(name, std::nullopt);
   repairs_.push_back({file_repair::operation::create_empty, name});
 }

@@ -27,7 +27,8 @@ class planned_directory {
   planned_directory(disk& d, std::string path, std::vector<directory_entry> entries);
 
   const std::string& path() const noexcept { return path_; }
-  const std::vector<directory_entry>& entries() const noexcept { return entries_; }
+  const std::map<std::string, directory_entry>& entries() const noexcept { return entries_; }
+  std::vector<directory_entry> list() const;
   const std::vector<file_repair>& repairs() const noexcept { return repairs_; }
   bool contains(const std::string& name) const;
   result<std::uint64_t> file_size(const std::string& name) const;
@@ -44,11 +45,10 @@ class planned_directory {
 
  private:
   std::optional<std::string> name_on_disk(const std::string& name) const;
-  bool erase_entry(const std::string& name);
 
   disk& disk_;
   std::string path_;
-  std::vector<directory_entry> entries_;
+  std::map<std::string, directory_entry> entries_;                   // by name
   std::map<std::string, std::optional<std::string>> names_on_disk_;  // of renamed files; empty for new files
   std::vector<file_repair> repairs_;
 };

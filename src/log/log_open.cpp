@@ -95,10 +95,12 @@ result<void> log_opener::apply() {
   if (auto updated = update_tiered_marker(); !updated) return updated;
   auto bases = content.segments;
   if (content.has_removal_checkpoint) {
-    const auto removed = remove_merged_segments(d, log.directory_, bases, plan.synced_end);
-    if (!removed) return removed.error();
-    for (const offset base : *removed)
+    const auto merged = decide_merged_segments(survey_overlaps(d, log.directory_, bases), plan.synced_end);
+    for (const offset base : merged) {
+      if (auto removed = remove_merged_segment(d, log.directory_, base); !removed) return removed;
       say("removed segment " + std::to_string(base.value()) + ", whose offsets are in an earlier segment");
+    }
+    std::erase_if(bases, [&merged](offset base) { return std::ranges::binary_search(merged, base); });
   }
   if (auto loaded = load_epochs(); !loaded) return loaded;
   return bases.empty() ? open_empty() : open_segments(bases);

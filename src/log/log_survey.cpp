@@ -54,7 +54,7 @@ result<void> plan_lost_segments(planned_directory& files, const directory_conten
 result<directory_content> plan_file_repairs(disk& d, planned_directory& files, const open_options& options,
                                             handed_over& handed) {
   if (auto planned = plan_swap_recovery(files); !planned) return planned.error();
-  auto content = classify_files(files.entries());
+  auto content = classify_files(files.list());
   std::optional<offset> limit;
   if (content.recovery_limit) {
     const auto stored = read_recovery_limit(d, options.directory);
@@ -71,7 +71,7 @@ result<directory_content> plan_file_repairs(disk& d, planned_directory& files, c
   const auto swap_repairs = files.repairs().size();
   if (auto planned = plan_lost_segments(files, content, synced_end, checkpoints.log_start); !planned)
     return planned.error();
-  if (files.repairs().size() != swap_repairs) content = classify_files(files.entries());
+  if (files.repairs().size() != swap_repairs) content = classify_files(files.list());
   content.recovery_limit = limit;
   return content;
 }

@@ -78,4 +78,18 @@ opening_plan decide_opening(const open_options& options, const log_facts& facts)
   return plan;
 }
 
+std::vector<offset> decide_merged_segments(std::span<const surveyed_segment> segments, offset synced_end) {
+  std::vector<offset> merged;
+  for (std::size_t next = 1; next + 1 < segments.size(); ++next) {
+    const auto end = segments[next - 1].overlap_end;
+    // Only closed and synced segments are compacted. Later overlaps are truncations that a crash has undone.
+    if (!end || *end > std::min(synced_end, segments.back().base)) continue;
+    for (; segments[next].base < *end; ++next) {
+      if (!segments[next].end || *segments[next].end > *end) break;  // it may have the only copy of later records
+      merged.push_back(segments[next].base);
+    }
+  }
+  return merged;
+}
+
 }  // namespace jackdaw::log

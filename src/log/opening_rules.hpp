@@ -3,6 +3,7 @@
 #pragma once
 
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -43,5 +44,16 @@ struct opening_plan {
 checkpoint_offsets newest_checkpoints(const open_options& options, const handed_over& handed) noexcept;
 
 opening_plan decide_opening(const open_options& options, const log_facts& facts);
+
+// How far a segment's batches reach. Reading them needs the segment's index, so these facts follow the repairs.
+struct surveyed_segment {
+  offset base{0};
+  std::optional<offset> overlap_end{};  // empty unless its batches reach into the next segment
+  std::optional<offset> end{};          // empty if it is unreadable, or if no earlier segment reaches into it
+};
+
+// The base offsets of the segments that a compaction has merged into an earlier one. A second copy of the directory
+// over a first one leaves them. `segments` has all of the log's segments, in order.
+std::vector<offset> decide_merged_segments(std::span<const surveyed_segment> segments, offset synced_end);
 
 }  // namespace jackdaw::log

@@ -29,4 +29,18 @@ result<log_inventory> take_inventory(log::log_directory& directory, std::size_t 
   return found;
 }
 
+std::pair<duplicate_log, duplicate_log> survey_duplicates(log::disk& d, const std::string& selected_path,
+                                                          const std::string& other_path) {
+  const auto read = [&d](const std::string& path) {
+    return duplicate_log{log::topic_id_of(d, path), d.exists(path + log::moved_here_marker)};
+  };
+  auto selected = read(selected_path);
+  auto other = read(other_path);
+  if (needs_last_batches(selected, other)) {
+    selected.last_batch = log::extent_of(d, selected_path);
+    other.last_batch = log::extent_of(d, other_path);
+  }
+  return {selected, other};
+}
+
 }  // namespace jackdaw::storage

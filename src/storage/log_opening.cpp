@@ -5,6 +5,7 @@
 
 #include "jackdaw/log/handover.hpp"
 #include "jackdaw/log/journaled_log.hpp"
+#include "log_start_rules.hpp"
 
 namespace jackdaw::storage {
 namespace {
@@ -26,12 +27,11 @@ opened_log replace_other_topic(const data_directories& directories, const log_pl
   return opened;
 }
 
-// A start beyond the log end is another topic's, or a power failure took the records before it. The remaining records
-// stay, but the log must not grow past the rejected start while that is still on the disk.
+// The records stay if the offset is rejected, but the log must not grow past that offset while it is still on disk.
 result<void> settle_log_start(const data_directories& directories, const log_plan& plan, log::partition_log& log) {
-  if (plan.uncertain_log_start > log.log_end_offset()) return directories.check_new_log(plan.directory, plan.name);
-  if (plan.uncertain_log_start > log.log_start_offset())
-    static_cast<void>(log.move_log_start(plan.uncertain_log_start));
+  const auto action = decide_log_start(plan.uncertain_log_start, log.log_start_offset(), log.log_end_offset());
+  if (action == log_start_action::reject) return directories.check_new_log(plan.directory, plan.name);
+  if (action == log_start_action::advance) static_cast<void>(log.move_log_start(plan.uncertain_log_start));
   return {};
 }
 

@@ -2,7 +2,6 @@
 // (reconciliation_rules.hpp), and applies that plan.
 #include <fmt/format.h>
 
-#include <algorithm>
 #include <optional>
 #include <tuple>
 #include <utility>
@@ -10,20 +9,9 @@
 #include "jackdaw/metadata/partition_visits.hpp"
 #include "jackdaw/storage/data_directories.hpp"
 #include "jackdaw/storage/deleted_log_names.hpp"
-#include "metadata_log_name.hpp"
 #include "reconciliation_rules.hpp"
 
 namespace jackdaw::storage {
-namespace {
-
-bool is_here(const metadata::image& image, const log::topic_partition& tp, const log::checkpointed& row,
-             broker_id self) {
-  const auto* topic = row.topic.is_zero() ? image.find_topic(tp.topic) : image.find_topic(row.topic);
-  return topic != nullptr && topic->name() == tp.topic && topic->has(tp.partition) &&
-         topic->partition(tp.partition).replicas.contains(self);
-}
-
-}  // namespace
 
 std::string sentence_of_orphan(const std::string& was, const std::string& path, std::uint64_t size_bytes) {
   return fmt::format(
@@ -41,7 +29,8 @@ class reconciliation_survey {
   reconciliation_facts run() &&;
 
  private:
-  surveyed_log read(const log::topic_partition& name, const found_log& found, std::string path) const;
+  surveyed_log read(const log::topic_partition& name, const found_log& found, std::string path,
+                    std::optional<std::string> orphan_reason = {}) const;
   surveyed_log read(const log::topic_partition& name, const found_log& found) const {
     return read(name, found, directories_.directories_[found.directory]->partition_path(name));
   }
@@ -65,8 +54,9 @@ reconciliation_facts reconciliation_survey::run() && {
     add_selected(name);
   }
   for (const auto& orphan : directories_.orphans_) {
-    auto& one = facts_.orphans.emplace_back(read({orphan.name.topic, orphan.name.partition}, orphan.log, orphan.path));
-    one.orphan_reason = orphan.name.reason;
+    if (!is_restorable(orphan.name.reason)) continue;
+    const auto& one = facts_.orphans.emplace_back(
+        read({orphan.name.topic, orphan.name.partition}, orphan.log, orphan.path, orphan.name.reason));
     if (const auto* topic = one.topic_id ? cluster_.image.find_topic(*one.topic_id) : nullptr)
       add_selected({topic->name(), orphan.name.partition});
   }
@@ -79,15 +69,18 @@ void reconciliation_survey::add_selected(const log::topic_partition& name) {
   if (found != nullptr && !facts_.logs.contains(name)) facts_.logs.emplace(name, read(name, *found));
 }
 
-surveyed_log reconciliation_survey::read(const log::topic_partition& name, const found_log& found,
-                                         std::string path) const {
+surveyed_log reconciliation_survey::read(const log::topic_partition& name, const found_log& found, std::string path,
+                                         std::optional<std::string> orphan_reason) const {
   auto& disk = directories_.disk();
   surveyed_log one{name, std::move(path), found, directories_.directory_id(found.directory)};
   one.topic_id = log::topic_id_of(disk, one.path);
   one.has_move_marker = disk.exists(one.path + log::moved_here_marker);
   one.awaits_upload = is_marked_deleted_log(disk, one.path);
-  if (one.topic_id && cluster_.needs_last_batch(*one.topic_id, name.partition))
-    std::tie(one.last_epoch, one.log_end) = log::extent_of(disk, one.path);
+  one.orphan_reason = std::move(orphan_reason);
+  if (!one.topic_id) return one;
+  const bool needs_last_batch = one.orphan_reason ? cluster_.needs_last_batch_of_orphan(*one.topic_id, name.partition)
+                                                  : cluster_.needs_last_batch(*one.topic_id, name.partition);
+  if (needs_last_batch) std::tie(one.last_epoch, one.log_end) = log::extent_of(disk, one.path);
   return one;
 }
 
@@ -189,27 +182,26 @@ void data_directories::find_unaccounted(const metadata::image& image, broker_id 
                              });
 }
 
-// Rows of orphans stay: without its log start, one that comes back would bring back deleted records.
 void data_directories::forget_checkpoints(const metadata::image& image, broker_id self, const reconciliation& outcome) {
   std::set<std::string> set_aside;
   for (const auto& o : outcome.set_aside) set_aside.insert(o.from);
   for (std::size_t i = 0; i < directories_.size(); ++i) {
     if (is_failed(i)) continue;
     auto& directory = *directories_[i];
-    const auto is_orphan = [&](const log::topic_partition& tp) {
-      return set_aside.contains(directory.partition_path(tp)) ||
-             std::ranges::any_of(orphans_, [&](const found_orphan& o) {
-               return o.log.directory == i && o.name.topic == tp.topic && o.name.partition == tp.partition;
-             });
-    };
+    std::set<log::topic_partition> orphans;
+    for (const auto& orphan : orphans_) {
+      if (orphan.log.directory == i) orphans.insert({orphan.name.topic, orphan.name.partition});
+    }
     for (auto* rows :
          {&directory.recovery_points(), &directory.log_starts(), &directory.high_watermarks(), &directory.cleaned()}) {
       if (rows->is_being_written()) continue;  // a write that failed at startup is being retried
       for (const auto& [tp, row] : rows->written()) {
-        if (tp.topic == metadata_topic || is_here(image, tp, row, self) || is_orphan(tp)) continue;
-        rows->remove(tp, row.topic);
+        if (!set_aside.empty() && set_aside.contains(directory.partition_path(tp))) orphans.insert(tp);
+      }
+      for (const auto& [tp, topic] : decide_obsolete_checkpoints(rows->written(), orphans, image, self)) {
+        rows->remove(tp, topic);
         for (auto [at, last] = vanished_.equal_range(tp); at != last;)
-          at = at->second.topic == row.topic ? vanished_.erase(at) : std::next(at);
+          at = at->second.topic == topic ? vanished_.erase(at) : std::next(at);
       }
     }
   }

@@ -51,10 +51,8 @@ std::optional<log::checkpointed> expected_end(const cluster_view& cluster, const
   return log::checkpointed{high_watermark.value, topic->id()};
 }
 
-bool is_restorable(const std::string& reason) {
-  using enum log::orphan_reason;
-  return std::ranges::none_of(std::array{unfinished_copy, older_copy, quorum_recovery, failback},
-                              [&reason](auto permanent) { return reason == log::name_of(permanent); });
+bool have_different_topics(const duplicate_log& a, const duplicate_log& b) {
+  return a.topic_id && b.topic_id && *a.topic_id != *b.topic_id;
 }
 
 struct reconciliation_planner {
@@ -156,6 +154,23 @@ bool reconciliation_planner::decide_unallocated(const surveyed_log& one) {
 
 }  // namespace
 
+bool needs_last_batches(const duplicate_log& selected, const duplicate_log& other) {
+  return !have_different_topics(selected, other) && selected.has_move_marker == other.has_move_marker;
+}
+
+duplicate_kind decide_duplicate(const duplicate_log& selected, const duplicate_log& other) {
+  if (have_different_topics(selected, other)) return duplicate_kind::other_topic;
+  const bool is_newer =
+      needs_last_batches(selected, other) ? other.last_batch > selected.last_batch : other.has_move_marker;
+  return is_newer ? duplicate_kind::newer_copy : duplicate_kind::older_copy;
+}
+
+bool is_restorable(const std::string& reason) {
+  using enum log::orphan_reason;
+  return std::ranges::none_of(std::array{unfinished_copy, older_copy, quorum_recovery, failback},
+                              [&reason](auto permanent) { return reason == log::name_of(permanent); });
+}
+
 cluster_view::cluster_view(const metadata::image& current, const std::set<metadata::topic_name_and_id>& deleted,
                            broker_id broker)
     : image(current), self(broker) {
@@ -178,6 +193,10 @@ bool cluster_view::needs_last_batch(const uuid& topic, partition_id partition) c
   return state->replicas.contains(self) ? state->is_unallocated : recovery_generation(state->leader_epoch) > 0;
 }
 
+bool cluster_view::needs_last_batch_of_orphan(const uuid& topic, partition_id partition) const {
+  return has_replica(image.find_topic(topic), partition, self) && needs_last_batch(topic, partition);
+}
+
 reconciliation_plan decide_reconciliation(reconciliation_facts facts, const cluster_view& cluster) {
   reconciliation_planner planner{cluster, std::move(facts.logs)};
   for (auto& other : facts.namesakes) planner.decide_namesake(std::move(other));
@@ -191,6 +210,20 @@ reconciliation_plan decide_reconciliation(reconciliation_facts facts, const clus
     if (one.orphan_reason) planner.change(log_action::restore, one);
   }
   return std::move(planner.plan);
+}
+
+// An orphan's entries stay: restored without its log start offset, it would bring back deleted records.
+std::vector<std::pair<log::topic_partition, uuid>> decide_obsolete_checkpoints(
+    const std::map<log::topic_partition, log::checkpointed>& entries, const std::set<log::topic_partition>& orphans,
+    const metadata::image& image, broker_id self) {
+  std::vector<std::pair<log::topic_partition, uuid>> obsolete;
+  for (const auto& [name, entry] : entries) {
+    const auto* topic = entry.topic.is_zero() ? image.find_topic(name.topic) : image.find_topic(entry.topic);
+    const bool is_assigned = has_replica(topic, name.partition, self) && topic->name() == name.topic;
+    if (name.topic != metadata_topic && !is_assigned && !orphans.contains(name))
+      obsolete.emplace_back(name, entry.topic);
+  }
+  return obsolete;
 }
 
 }  // namespace jackdaw::storage

@@ -15,12 +15,29 @@
 
 namespace jackdaw::storage {
 
+// One of two logs with the same name, before the metadata is known.
+struct duplicate_log {
+  std::optional<uuid> topic_id{};
+  bool has_move_marker = false;
+  std::pair<leader_epoch, offset> last_batch{};  // its epoch and the log end offset; only if needs_last_batches()
+};
+
+enum class duplicate_kind : std::uint8_t { other_topic, older_copy, newer_copy };
+
+bool needs_last_batches(const duplicate_log& selected, const duplicate_log& other);
+// What `other` is. A newer copy is selected instead. That is final unless the metadata assigns the older's directory.
+duplicate_kind decide_duplicate(const duplicate_log& selected, const duplicate_log& other);
+
+// Whether an orphan that was quarantined for this reason can ever be restored.
+bool is_restorable(const std::string& reason);
+
 struct cluster_view {
   cluster_view(const metadata::image& current, const std::set<metadata::topic_name_and_id>& deleted, broker_id broker);
 
-  // These two limit what the survey reads. The topic ID of any other log is checked when that log is opened.
+  // These limit what the survey reads. The topic ID of any other log is checked when that log is opened.
   bool needs_topic_id(const log::topic_partition& name) const;
   bool needs_last_batch(const uuid& topic, partition_id partition) const;
+  bool needs_last_batch_of_orphan(const uuid& topic, partition_id partition) const;
 
   const metadata::image& image;
   broker_id self;
@@ -47,7 +64,7 @@ struct reconciliation_facts {
   std::map<log::topic_partition, surveyed_log> logs{};
   std::vector<surveyed_log> namesakes{};  // of another topic than the selected log with that name
   std::vector<surveyed_log> copies{};     // of the same topic
-  std::vector<surveyed_log> orphans{};
+  std::vector<surveyed_log> orphans{};    // omits those that are not restorable
   std::vector<found_future> futures{};
 };
 
@@ -78,5 +95,11 @@ struct reconciliation_plan {
 };
 
 reconciliation_plan decide_reconciliation(reconciliation_facts facts, const cluster_view& cluster);
+
+// The entries to delete from one checkpoint file, with their topic IDs. `orphans` are those in the file's directory
+// after the plan was applied.
+std::vector<std::pair<log::topic_partition, uuid>> decide_obsolete_checkpoints(
+    const std::map<log::topic_partition, log::checkpointed>& entries, const std::set<log::topic_partition>& orphans,
+    const metadata::image& image, broker_id self);
 
 }  // namespace jackdaw::storage

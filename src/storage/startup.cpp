@@ -130,24 +130,17 @@ void startup::add_log_dir(std::unique_ptr<log::log_directory> directory, log_inv
 }
 
 // A crash right after a move can leave a partition in two directories, and so can a directory that was away while the
-// partition was copied again. reconcile() confirms the choice with the metadata.
+// partition was copied again.
 void startup::add_log(const log::topic_partition& tp, const found_log& found) {
   const auto [first, is_only] = out_.found_.try_emplace(tp, found);
   if (is_only) return;
-  auto& disk = out_.disk_;
-  const auto path = out_.directories_[found.directory]->partition_path(tp);
-  const auto first_path = out_.directories_[first->second.directory]->partition_path(tp);
-  const auto topic = log::topic_id_of(disk, path);
-  const auto first_topic = log::topic_id_of(disk, first_path);
-  if (topic && first_topic && *topic != *first_topic) {
-    out_.namesakes_.emplace_back(tp, found);
-    return;
+  const auto path_of = [&](const found_log& one) { return out_.directories_[one.directory]->partition_path(tp); };
+  const auto [selected, other] = survey_duplicates(out_.disk_, path_of(first->second), path_of(found));
+  switch (decide_duplicate(selected, other)) {
+    case duplicate_kind::other_topic: out_.namesakes_.emplace_back(tp, found); return;
+    case duplicate_kind::older_copy: out_.older_copies_.emplace_back(tp, found); return;
+    case duplicate_kind::newer_copy: out_.older_copies_.emplace_back(tp, std::exchange(first->second, found)); return;
   }
-  const bool has_moved = disk.exists(path + log::moved_here_marker);
-  const bool is_newer = has_moved == disk.exists(first_path + log::moved_here_marker)
-                            ? log::extent_of(disk, path) > log::extent_of(disk, first_path)
-                            : has_moved;
-  out_.older_copies_.emplace_back(tp, is_newer ? std::exchange(first->second, found) : found);
 }
 
 void startup::find_vanished() {

@@ -46,8 +46,8 @@ std::optional<offset> end_of_overlap(disk& d, const std::string& directory, offs
 // The base offsets of the files whose names end in `suffix`.
 std::vector<offset> bases_of(const planned_directory& files, std::string_view suffix) {
   std::vector<offset> bases;
-  for (const auto& entry : files.entries()) {
-    const auto base = entry.name.ends_with(suffix) ? base_of_file(entry.name) : std::nullopt;
+  for (const auto& [name, entry] : files.entries()) {
+    const auto base = name.ends_with(suffix) ? base_of_file(name) : std::nullopt;
     if (base && !entry.is_directory) bases.push_back(*base);
   }
   std::sort(bases.begin(), bases.end());
@@ -121,25 +121,29 @@ result<void> plan_swap_recovery(planned_directory& files) {
   return {};
 }
 
-result<std::vector<offset>> remove_merged_segments(disk& d, const std::string& directory, std::vector<offset>& bases,
-                                                   offset synced_end) {
-  std::vector<offset> merged;
-  for (std::size_t next = 1; next + 1 < bases.size(); ++next) {
-    const auto end = end_of_overlap(d, directory, bases[next - 1], bases[next]);
-    // Only closed and synced segments are compacted. Later overlaps are truncations that a crash has undone.
-    if (!end || *end > std::min(synced_end, bases.back())) continue;
-    for (; bases[next] < *end; bases.erase(bases.begin() + static_cast<std::ptrdiff_t>(next))) {
-      const auto path = segment_path(directory, bases[next], ".log");
-      const auto own_end = end_of_segment(d.open(path, open_mode::read_existing), bases[next]);
-      if (!own_end || own_end->value_or(bases[next + 1]) > *end) break;  // it may have the only copy of later records
-      for (const char* suffix : segment_suffixes) {
-        auto removed = d.remove(segment_path(directory, bases[next], suffix));
-        if (!removed && removed.error().code != errc::not_found) return removed.error();
-      }
-      merged.push_back(bases[next]);
+std::vector<surveyed_segment> survey_overlaps(disk& d, const std::string& directory, std::span<const offset> bases) {
+  std::vector<surveyed_segment> segments;
+  offset overlapped_until{0};
+  for (std::size_t i = 0; i < bases.size(); ++i) {
+    auto& one = segments.emplace_back(surveyed_segment{bases[i]});
+    if (i + 1 < bases.size() && one.base < overlapped_until) {
+      const auto path = segment_path(directory, one.base, ".log");
+      // A corrupt segment may have had any offset before the next one.
+      if (const auto end = end_of_segment(d.open(path, open_mode::read_existing), one.base))
+        one.end = end->value_or(bases[i + 1]);
     }
+    if (i + 2 < bases.size()) one.overlap_end = end_of_overlap(d, directory, one.base, bases[i + 1]);
+    overlapped_until = std::max(overlapped_until, one.overlap_end.value_or(offset{0}));
   }
-  return merged;
+  return segments;
+}
+
+result<void> remove_merged_segment(disk& d, const std::string& directory, offset base) {
+  for (const char* suffix : segment_suffixes) {
+    auto removed = d.remove(segment_path(directory, base, suffix));
+    if (!removed && removed.error().code != errc::not_found) return removed;
+  }
+  return {};
 }
 
 }  // namespace jackdaw::log

@@ -1,12 +1,14 @@
 // Files that a crash left of a compaction, by this broker or by Apache Kafka.
 #pragma once
 
+#include <span>
 #include <string>
 #include <vector>
 
 #include "file_repairs.hpp"
 #include "jackdaw/base/ids.hpp"
 #include "jackdaw/log/disk.hpp"
+#include "opening_rules.hpp"
 
 namespace jackdaw::log {
 
@@ -15,9 +17,9 @@ namespace jackdaw::log {
 // errc::corrupt when such a segment is corrupt and the segments that it replaces are gone.
 result<void> plan_swap_recovery(planned_directory& files);
 
-// Removes segments that a compaction has merged into an earlier one, from the disk and from `bases`, and returns their
-// base offsets. A second copy of the directory over a first one leaves them.
-result<std::vector<offset>> remove_merged_segments(disk& d, const std::string& directory, std::vector<offset>& bases,
-                                                   offset synced_end);
+// The facts for decide_merged_segments(). The log's repairs must have been applied.
+std::vector<surveyed_segment> survey_overlaps(disk& d, const std::string& directory, std::span<const offset> bases);
+
+result<void> remove_merged_segment(disk& d, const std::string& directory, offset base);
 
 }  // namespace jackdaw::log

@@ -108,5 +108,18 @@ TEST_F(log_survey, a_crash_after_any_repair_loses_no_record) {
   }
 }
 
+TEST(opening_rules, removes_only_synced_segments_that_an_earlier_one_covers) {
+  const auto merged = [](int overlap_end, std::optional<offset> third_end, int synced_end) {
+    const surveyed_segment segments[] = {
+        {offset{0}, offset{overlap_end}}, {offset{10}, {}, offset{20}}, {offset{20}, {}, third_end}, {offset{30}}};
+    return decide_merged_segments(segments, offset{synced_end});
+  };
+  EXPECT_THAT(merged(30, offset{30}, 36), ::testing::ElementsAre(offset{10}, offset{20}));
+  EXPECT_THAT(merged(25, offset{30}, 36), ::testing::ElementsAre(offset{10}));
+  EXPECT_THAT(merged(30, std::nullopt, 36), ::testing::ElementsAre(offset{10}));
+  EXPECT_TRUE(merged(30, offset{30}, 29).empty());
+  EXPECT_TRUE(merged(31, offset{30}, 36).empty());  // reaches into the active segment
+}
+
 }  // namespace
 }  // namespace jackdaw::log

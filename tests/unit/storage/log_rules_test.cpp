@@ -2,6 +2,8 @@
 
 #include <gtest/gtest.h>
 
+#include "log_start_rules.hpp"
+
 namespace jackdaw::storage {
 namespace {
 
@@ -65,6 +67,14 @@ TEST_F(log_rules_test, a_missing_log_has_vanished_if_it_may_have_had_records) {
   EXPECT_EQ(losses(), "vanished synced tail maybe");
   facts.was_removed = true;
   EXPECT_EQ(losses(), "");
+}
+
+TEST(log_start_rules, accepts_an_uncertain_offset_only_inside_the_log) {
+  const auto decide = [](int start) { return decide_log_start(offset{start}, offset{5}, offset{10}); };
+  EXPECT_EQ(decide(5), log_start_action::keep);
+  EXPECT_EQ(decide(6), log_start_action::advance);
+  EXPECT_EQ(decide(10), log_start_action::advance);
+  EXPECT_EQ(decide(11), log_start_action::reject);
 }
 
 }  // namespace

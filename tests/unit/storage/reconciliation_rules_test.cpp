@@ -150,5 +150,31 @@ TEST_F(reconciliation_rules, quarantines_a_future_log_only_if_its_partition_is_u
   EXPECT_EQ(plan.futures.size(), 2u);
 }
 
+TEST_F(reconciliation_rules, selects_a_duplicate_by_move_marker_then_epoch_then_log_end_offset) {
+  using enum duplicate_kind;
+  const auto copy = [](std::optional<uuid> id, bool has_moved, int epoch, int end) {
+    return duplicate_log{id, has_moved, {leader_epoch{epoch}, offset{end}}};
+  };
+  const auto selected = copy(current, false, 2, 10);
+  EXPECT_EQ(decide_duplicate(selected, copy(unknown, true, 3, 20)), other_topic);
+  EXPECT_EQ(decide_duplicate(selected, copy(current, true, 1, 5)), newer_copy);
+  EXPECT_EQ(decide_duplicate(copy(current, true, 1, 5), selected), older_copy);
+  EXPECT_EQ(decide_duplicate(selected, copy(current, false, 3, 5)), newer_copy);
+  EXPECT_EQ(decide_duplicate(selected, copy(std::nullopt, false, 2, 11)), newer_copy);
+  EXPECT_EQ(decide_duplicate(selected, selected), older_copy);
+}
+
+TEST_F(reconciliation_rules, keeps_the_checkpoints_of_replicas_and_orphans) {
+  const log::topic_partition name{"t", partition_id{0}};
+  const auto is_deleted = [&](uuid id, int broker, const std::set<log::topic_partition>& orphans = {}) {
+    return !decide_obsolete_checkpoints({{name, {offset{5}, id}}}, orphans, *image_of({broker}), broker_id{1}).empty();
+  };
+  EXPECT_FALSE(is_deleted(current, 1));
+  EXPECT_FALSE(is_deleted(uuid{}, 1));
+  EXPECT_TRUE(is_deleted(current, 2));
+  EXPECT_TRUE(is_deleted(unknown, 1));
+  EXPECT_FALSE(is_deleted(unknown, 1, {name}));
+}
+
 }  // namespace
 }  // namespace jackdaw::storage

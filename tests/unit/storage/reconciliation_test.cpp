@@ -229,5 +229,33 @@ TEST_F(reconciled_storage, a_replica_may_be_in_an_offline_directory_that_a_lost_
   EXPECT_FALSE(s->epochs().previous);
 }
 
+TEST_F(reconciled_storage, reads_the_segments_only_of_orphans_that_it_can_restore) {
+  const auto segment_reads = [&](const std::string& orphan, broker_id replica) {
+    make(orphan, topic);
+    EXPECT_TRUE(
+        log::replace_file(disk, "/data/" + orphan + "/00000000000000000000.log", as_bytes(std::string(99, 'x')), true));
+    int reads = 0;
+    disk.set_fault_hook([&reads](testing::disk_operation what, const std::string& path) -> std::optional<errc> {
+      if (what == testing::disk_operation::read && path.ends_with(".log")) ++reads;
+      return std::nullopt;
+    });
+    metadata::image_builder builder(metadata::image::empty());
+    metadata::partition_created p;
+    p.topic = topic;
+    p.partition = partition_id{0};
+    p.state.leader = replica;
+    p.state.replicas = p.state.isr = metadata::broker_list{replica};
+    p.state.leader_epoch = leader_epoch{1'000'000};  // after a quorum recovery
+    p.state.is_unallocated = true;
+    EXPECT_TRUE(builder.apply(metadata::topic_created{"t", topic}) && builder.apply(p));
+    reconcile(*open(), *builder.finish({raft_index{1}, raft_term{1}}).after);
+    disk.set_fault_hook({});
+    return reads;
+  };
+  EXPECT_EQ(segment_reads("t-0.quorum-recovery.1-orphan", broker_id{1}), 0);
+  EXPECT_EQ(segment_reads("t-0.unknown-topic.2-orphan", broker_id{2}), 0);
+  EXPECT_GT(segment_reads("t-0.unknown-topic.3-orphan", broker_id{1}), 0);
+}
+
 }  // namespace
 }  // namespace jackdaw::storage
