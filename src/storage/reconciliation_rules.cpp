@@ -65,6 +65,7 @@ struct reconciliation_planner {
   }
   void quarantine(const surveyed_log& one, log::orphan_reason reason) { change(log_action::quarantine, one, reason); }
   void remove(const surveyed_log& one) {
+    if (predates_recovery(cluster, one)) return quarantine(one, log::orphan_reason::quorum_recovery);
     change(one.awaits_upload ? log_action::keep_for_upload : log_action::remove, one);
   }
   // Afterwards `other` is the log that was selected before.
@@ -117,8 +118,6 @@ bool reconciliation_planner::decide_log(const surveyed_log& one) {
   if (const auto end = expected_end(cluster, one, what)) plan.vanished.emplace_back(one.name, *end);
   if (what == fate::orphan) {
     quarantine(one, one.topic_id ? log::orphan_reason::unknown_topic : log::orphan_reason::no_topic_id);
-  } else if (predates_recovery(cluster, one)) {
-    quarantine(one, log::orphan_reason::quorum_recovery);
   } else {
     remove(one);
   }

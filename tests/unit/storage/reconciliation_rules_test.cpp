@@ -111,6 +111,7 @@ TEST_F(reconciliation_rules, logs_of_two_topics) {
       {"b:remove", {}, files{}, files{.id = deleted}},
       {"a:remove b", {}, files{.id = deleted}, files{}},
       {"a:unknown-topic b", {}, files{.id = unknown}, files{}},
+      {"b:quorum-recovery a:remove unused", {.broker = 2, .epoch = recovered_epoch}, files{.id = deleted}, files{}},
       {"b:remove a:unknown-topic unused", {}, files{.id = unknown}, files{.id = deleted}},
   });
 }
