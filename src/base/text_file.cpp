@@ -20,10 +20,6 @@ constexpr std::array iconv_names{"UTF-8", "UTF-16LE", "UTF-16BE", "CP1252", "ISO
 constexpr std::pair<std::string_view, text_encoding> byte_order_marks[] = {
     {"\xef\xbb\xbf", text_encoding::utf8}, {"\xff\xfe", text_encoding::utf16le}, {"\xfe\xff", text_encoding::utf16be}};
 
-struct iconv_closer {
-  void operator()(iconv_t converter) const noexcept { ::iconv_close(converter); }
-};
-
 error invalid_text(const std::string& problem) {
   return fail(errc::invalid_argument, problem + "; save it as UTF-8 text");
 }
@@ -61,23 +57,17 @@ result<byte_order_mark> read_byte_order_mark(std::string_view start) {
 
 result<text_conversion> append_as_utf8(std::string_view bytes, text_encoding from, std::string& out) {
   const char* const name = iconv_names.at(std::to_underlying(from));
-  // Opening a converter costs more than converting a row, and these encodings have no shift state.
-  thread_local std::array<std::unique_ptr<void, iconv_closer>, iconv_names.size()> converters;
-  auto& converter = converters.at(std::to_underlying(from));
-  if (!converter) {
-    const iconv_t opened = ::iconv_open("UTF-8", name);
-    if (reinterpret_cast<std::intptr_t>(opened) == -1)
-      return invalid_text(std::string("cannot be converted, because this system has no iconv module for ") + name);
-    converter.reset(opened);
-  }
+  const iconv_t converter = ::iconv_open("UTF-8", name);
+  if (reinterpret_cast<std::intptr_t>(converter) == -1)
+    return invalid_text(std::string("cannot be converted, because this system has no iconv module for ") + name);
+  const std::unique_ptr<void, int (*)(iconv_t)> closer(converter, ::iconv_close);
   // A byte of Windows-1252 needs up to three, and a code unit of UTF-16 too.
   std::size_t space = 3 * (is_utf16(from) ? bytes.size() / 2 + 2 : bytes.size());
   out.resize(out.size() + space);
   char* to = out.data() + out.size() - space;
   char* next = const_cast<char*>(bytes.data());  // iconv does not write to its input
   std::size_t left = bytes.size();
-  const bool has_stopped =
-      left > 0 && ::iconv(converter.get(), &next, &left, &to, &space) == static_cast<std::size_t>(-1);
+  const bool has_stopped = left > 0 && ::iconv(converter, &next, &left, &to, &space) == static_cast<std::size_t>(-1);
   const bool is_invalid = has_stopped && errno != EINVAL;
   out.resize(out.size() - space);
   return text_conversion{bytes.size() - left, is_invalid};
