@@ -2,13 +2,13 @@
 """Who uses the cluster: the clients in `top`, `topic clients` and `topic list --usage`."""
 import json
 import shlex
+import struct
 import threading
 import time
 import unittest
 
-from support import flood
-from support.console import USERS, Consoles
-from support.scram import authenticate_with_scram
+from support import flood, kafka
+from support.console import PLAIN_BROKER, Consoles
 from support.waiting import wait_until
 
 
@@ -18,6 +18,12 @@ def rows(cluster, *arguments, **options):
 
 def last_use(cluster, **options):
     return {row['topic']: row for row in rows(cluster, 'topic', 'list', '--usage', **options)}
+
+
+def authenticate_with_plain(client, user, password):
+    token = f'\0{user}\0{password}'.encode()
+    client.call(17, 1, kafka.string('PLAIN'))
+    client.call(36, 0, struct.pack('>i', len(token)) + token)
 
 
 class Flood(unittest.TestCase):
@@ -40,21 +46,21 @@ class Flood(unittest.TestCase):
         self.assertEqual(throttled(), [flood.FLOODER])
 
     def test_a_flood_with_changing_client_ids_is_attributed_to_its_principal(self):
-        cluster = self.enterContext(Consoles(nodes=1, secured=True))
+        settings = ['super.users=User:admin;User:node;User:app;User:batch', PLAIN_BROKER[1],
+                    PLAIN_BROKER[2].replace(';', ' user_batch="batch-secret";')]
+        cluster = self.enterContext(Consoles(nodes=1, secured=True, settings=settings))
         cluster.jackdaw('topic', 'create', 'orders', '-p', 1)
-        cluster.api().post('/acls', {'principal': 'alice', 'operations': ['WRITE'],
-                                     'resources': [{'resource_type': 'TOPIC', 'resource_name': 'orders'}]})
         steady, changing = self.enterContext(cluster.client()), self.enterContext(cluster.client())
-        authenticate_with_scram(steady, 'admin', USERS['admin'])
-        authenticate_with_scram(changing, 'alice', USERS['alice'])
+        authenticate_with_plain(steady, 'app', 'app-secret')
+        authenticate_with_plain(changing, 'batch', 'batch-secret')
         steady.produce('orders', 0, [b'x' * 500_000])
         flood.produce_with_changing_ids(changing, 'orders')
 
         for selection in ((), ('-t', 'orders')):
             screen = cluster.jackdaw('top', '--once', '-i', '100ms', *selection)
             self.assertRegex(screen, r'Too many clients to list: \d+% of the load')
-            self.assertRegex(screen, r'To throttle the first principal: jackdaw quota set --user=alice producer_byte_rate=\d+K')
-            self.assertNotIn('--user=admin', screen)
+            self.assertRegex(screen, r'To throttle the first principal: jackdaw quota set --user=batch producer_byte_rate=\d+K')
+            self.assertNotIn('--user=app', screen)
 
 
 class OneBroker(unittest.TestCase):
