@@ -61,6 +61,8 @@ class Flood(unittest.TestCase):
             self.assertRegex(screen, r'Too many clients to list: \d+% of the load')
             self.assertRegex(screen, r'To throttle the first principal: jackdaw quota set --user=batch producer_byte_rate=\d+K')
             self.assertNotIn('--user=app', screen)
+        principals = {p['principal']: p for p in rows(cluster, 'top', '--once', '-i', '100ms')['principals']}
+        self.assertLess(principals['User:admin']['bytes_out_per_s'], 5000, 'the usage reports are not counted')
 
 
 class OneBroker(unittest.TestCase):

@@ -157,6 +157,8 @@ usage_selection select_usage(const request& r, const protocol::usage_query& quer
 
 task<> respond_with_usage(request_ptr r, protocol::describe_cluster_response response, protocol::usage_query query) {
   const auto selection = select_usage(*r, query);
+  // With many clients, the report is so large that `top` would list itself first.
+  if (selection.has_clients) r->skip_activity();
   const auto take = [selection](shard_state& there) { return take_usage_snapshot(there, selection); };
   const auto snapshots = co_await gather_from_shards(r->home(), take);
   usage_report report(*r, selection);
