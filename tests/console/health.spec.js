@@ -84,7 +84,7 @@ test('a wrong advertised port is a finding', full, async ({ page, start, mapping
   await cluster.cli('topic create orders');
   await cluster.advertise(1, mapping.port);
   // Neither a bootstrap connection nor the console's own requests confirm the address.
-  await expect(cluster.cli('--timeout 1s cluster explain')).rejects.toThrow();
+  expect(await cluster.cli('--timeout 1s cluster explain')).toContain('Broker 1 could not be checked');
   await cluster.api('GET', 'topics/orders/partitions');
   await ui.open('#/');
   await expect(page.getByText(`Broker 1 advertises 127.0.0.1:${mapping.port}, but its listener CLIENTS`)).toBeVisible();
@@ -122,7 +122,8 @@ test('hidden topics and groups make the check partial', full, async ({ page, sta
 
 test('offsets and transactions are unavailable without a quorum', full, async ({ page, start }) => {
   const { cluster, ui } = await start();
-  await cluster.cli('topic create orders -p 3');
+  await cluster.cli('topic create orders -p 1 -r 1');
+  await cluster.cli('reassign run orders:0 --replicas 2');
   await cluster.cli('group reset billing -t orders --to-offset 0 --execute');
   await cluster.kill(2);
   await cluster.kill(3);
@@ -130,15 +131,9 @@ test('offsets and transactions are unavailable without a quorum', full, async ({
   await expect(page.getByText('Unavailable', { exact: true })).toHaveCount(2, { timeout: 40_000 });
   await expect(page.getByRole('main')).not.toContainText(/No open transactions|No blocked partitions/);
 
-  await page.route('**/groups/billing/offsets*', async (route) => {
-    // A broker with a partial copy of the metadata log has no offsets of its own.
-    const list = await (await route.fetch()).json();
-    await route.fulfill({ json: { ...list, items: [], total: 0 } });
-  });
   await ui.open('#/groups/billing');
   await expect(page.getByText('Unavailable', { exact: true })).toBeVisible();
   await expect(page.getByRole('main')).not.toContainText('No offsets');
-  await page.unrouteAll({ behavior: 'ignoreErrors' });
 });
 
 test('a deletion reports that backups fail', full, async ({ page, start, folder }) => {
@@ -178,13 +173,23 @@ test('a restore waits after a restart', full, async ({ page, start, folder }) =>
 test('a throttle that outlives its reassignment is a finding', full, async ({ page, start }) => {
   const { cluster, ui } = await start({ args: ['--nodes', '2'] });
   await cluster.cli('topic create orders -p 1 -r 1');
-  // The console sends this request, and loses its timer in a reload.
-  const { partitions } = await cluster.api('POST', 'topics/orders/reassignments/preview', { replication_factor: 2 });
-  await cluster.api('POST', 'topics/orders/reassignments',
-    { partitions, confirm: true, throttle_bytes_per_second: 2 ** 20 });
+  await cluster.cli('produce orders', `${'x'.repeat(100_000)}\n`.repeat(60));
+  await ui.open('#/topics/orders');
+  await press(page, 'Actions');
+  await press(page, 'Change replication factor');
+  const dialog = page.getByRole('dialog');
+  await dialog.getByLabel('Replication factor').fill('2');
+  await dialog.getByLabel('Throttle per broker').fill('1');
+  await press(dialog, 'Preview');
+  await expect(dialog).toContainText('at up to 1 MiB/s per broker');
+  for (const risk of await dialog.getByLabel('I accept these risks').all()) await risk.check();
+  await press(dialog, 'Start reassignment');
+  await expect(dialog).toBeHidden();
+  await page.reload();
   await ui.open('#/');
   const finding = page.getByText(/^Replication is throttled to .* but no reassignment is in progress/);
-  await expect(finding).toBeVisible();
+  await expect(finding).toBeVisible({ timeout: 40_000 });
+  expect(await cluster.cli('cluster explain', '', 'stderr')).toContain('Replication is throttled');
   await page.getByRole('link', { name: 'View reassignments' }).click();
   await press(page, 'Remove throttle');
   await press(page.getByRole('dialog'), 'Remove');

@@ -38,11 +38,11 @@ export async function startCluster({ secured = false, args = [] } = {}) {
     secured,
     down,
     /** Runs `jackdaw` as the super user and returns its output. */
-    async cli(words, input) {
+    async cli(words, input, stream = 'stdout') {
       // Node.js connects a child's input to a socket, which cannot be opened as /dev/stdin. `cat` makes it a pipe.
       const run = promisify(execFile)('sh', ['-c', 'cat | "$0" "$@"', program, ...argv(words)]);
       run.child.stdin.end(input);
-      return (await run).stdout;
+      return (await run)[stream];
     },
     /** Starts `jackdaw` in the background. It is killed with the cluster. */
     spawn(words) {
