@@ -10,6 +10,7 @@ import unittest
 from support.broker import BIN, Broker, free_port
 from support.console import Consoles
 from support.three_nodes import are_all_up, wait_until_each
+from support.waiting import wait_until
 
 
 def jackdaw(*arguments):
@@ -18,6 +19,24 @@ def jackdaw(*arguments):
 
 def checks(*connection):
     return {row['check']: row for row in json.loads(jackdaw(*connection, '-o', 'json', 'cluster', 'explain', '--production').stdout)}
+
+
+class DedicatedController(Consoles):
+    """Node 1 is the controller. Only the broker's file has the minimum replication factor."""
+
+    def properties(self, node):
+        own = dict(line.split('=', 1) for line in super().properties(node))
+        *of_broker, of_controller = own['listeners'].split(',')
+        own |= {'controller.quorum.voters': f'1@127.0.0.1:{self.quorum_ports[1]}', 'default.replication.factor': 3}
+        if node == 1:
+            own |= {'process.roles': 'controller', 'listeners': of_controller, 'jackdaw.console.listeners': '',
+                    'jackdaw.schema.registry.listeners': ''}
+        else:
+            own |= {'process.roles': 'broker', 'listeners': ','.join(of_broker), 'jackdaw.min.replication.factor': 3}
+        return [f'{key}={value}' for key, value in own.items()]
+
+    def wait_until_ready(self):
+        wait_until(lambda: all(map(self.is_ready, self.nodes)), 'the nodes to start')
 
 
 class ProductionChecks(unittest.TestCase):
@@ -45,6 +64,27 @@ class ProductionChecks(unittest.TestCase):
         for name in 'deletion_protection', 'connection_limits':
             cluster.jackdaw(*found[name]['fix'].split('`')[1].split()[1:])
             self.wait_for(server, name, 'passed')
+
+    def test_reports_unsigned_tokens_and_acls_for_everyone(self):
+        oauth = ['listener.name.clients.sasl.enabled.mechanisms=SCRAM-SHA-256,OAUTHBEARER',
+                 ('listener.name.clients.oauthbearer.sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.'
+                  'OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="test";')]
+        cluster = self.enterContext(Consoles(nodes=1, secured=True, settings=oauth))
+        admin = cluster.cli()[1:]
+        found = self.wait_for(admin, 'authorization', 'passed')
+        self.assertEqual(found['authentication']['details'], 'listener CLIENTS accepts unsigned OAUTHBEARER tokens for any user (broker 1)')
+        cluster.jackdaw('acl', 'add', 'User:*', 'all', '--cluster')
+        self.assertIn('allows User:* ALL', self.wait_for(admin, 'authorization', 'failed')['authorization']['details'])
+
+    def test_reports_what_a_dedicated_controller_lacks(self):
+        cluster = self.enterContext(DedicatedController(nodes=2))
+        server = cluster.cli(node=2)[1:]
+        found = self.wait_for(server, 'min_replication_factor', 'failed')
+        self.assertIn('listener CONTROLLER uses PLAINTEXT (broker 2)', found['tls']['details'])
+        cluster.jackdaw('topic', 'create', 'before', '-r', 1, node=2)
+        cluster.jackdaw('config', 'set', 'broker', 'default', 'jackdaw.min.replication.factor=3', node=2)
+        self.wait_for(server, 'min_replication_factor', 'passed')
+        self.assertIn('below jackdaw.min.replication.factor=3', jackdaw(*server, 'topic', 'create', 'after', '-r', 1).stderr)
 
     def test_security_init_passes_the_security_checks(self):
         folder = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory(prefix='jackdaw-test-')))

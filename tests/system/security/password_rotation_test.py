@@ -59,6 +59,13 @@ class PasswordRotation(unittest.TestCase):
         self.jackdaw('user', 'remove', 'billing', '--purge', status=4)
         self.jackdaw('user', 'remove', '*', '--purge', status=2)
 
+    def test_purge_requires_confirmation_to_open_a_topic(self):
+        with Consoles(nodes=1, secured=True, settings=['allow.everyone.if.no.acl.found=true']) as cluster:
+            cluster.jackdaw('user', 'add', 'billing')
+            cluster.jackdaw('acl', 'add', 'billing', 'read', '--topic', 'orders')
+            cluster.jackdaw('user', 'remove', 'billing', '--purge', status=2)
+            self.assertEqual(['billing' in cluster.jackdaw(command, 'list') for command in ('user', 'acl')], [True, True])
+
     def test_a_service_sees_only_the_lag_of_its_groups(self):
         self.run_as(self.old, 'produce', 'orders')
         for group in 'own', 'other':
