@@ -15,7 +15,7 @@ from support.waiting import wait_until
 PUBLIC = {'getSession', 'signIn', 'signOut', 'startOidcSignIn', 'finishOidcSignIn'}
 # These respond to a user without permissions, with only what Kafka's APIs show that user.
 FILTERED = {'getOpenApi', 'getOverview', 'listEvents', 'listTopics', 'listGroups', 'listSubjects', 'listBrokers', 'listTransactions',
-            'listPartitionTransactions', 'getAuthorizedOperations', 'listDeletedTopics'}
+            'listPartitionTransactions', 'getAuthorizedOperations', 'listDeletedTopics', 'listTopicUsage'}
 SECRETS = ('orders', 'billing', 'payments', 'ledger', 'standby', 'User:admin', RECORD_VALUE)
 # They delete what other routes need.
 LAST = ['deleteRecords', 'deleteGroupOffsets', 'deleteGroup', 'deleteSchema', 'deleteSubject', 'deleteTopic']
