@@ -25,7 +25,7 @@ class Overview(unittest.TestCase):
                 cluster.jackdaw('produce', topic, '-p', partition, stdin='record\n' * count)
         cluster.jackdaw('consume', 'orders', '--from', 'beginning', '--count', 30)
         cluster.jackdaw('group', 'reset', 'billing', '-t', 'orders', '-t', 'secret', '--to-offset', 4, '--execute')
-        cluster.jackdaw('group', 'reset', 'hidden', '-t', 'orders', '--to-offset', 9, '--execute')
+        cluster.jackdaw('group', 'reset', 'payroll', '-t', 'orders', '--to-offset', 9, '--execute')
         cluster.jackdaw('acl', 'add', 'alice', 'read', '--topic', 'orders', '--group', 'billing')
 
     def overview_when(self, condition, api=None, **query):
@@ -39,14 +39,14 @@ class Overview(unittest.TestCase):
             self.assertEqual(','.join(overview['bootstrap_servers']), self.cluster.servers())
             self.assertEqual([overview['totals'][name] for name in ('topics', 'partitions', 'groups', 'records')], [2, 6, 2, 330])
             self.assertEqual({row['name']: (row['lag'], row['state']) for row in overview['lagging_groups']},
-                             {'billing': (306, 'Empty'), 'hidden': (3, 'Empty')})
+                             {'billing': (306, 'Empty'), 'payroll': (3, 'Empty')})
 
     def test_2_totals_obey_acls(self):
         overview = self.overview_when(lambda o: o['totals']['topics'] and not o['partial'], self.alice)
         self.assertEqual([overview['totals'][name] for name in ('topics', 'groups', 'records', 'lag')], [1, 1, 30, 18])
         self.assertEqual([row['lag'] for row in overview['lagging_groups']], [18])
         self.assertEqual((overview['status'], overview['can_describe_cluster']), ('unknown', False))
-        self.assertNotRegex(str([overview, self.alice.get('/events')]), 'secret|hidden|User:admin')
+        self.assertNotRegex(str([overview, self.alice.get('/events')]), 'secret|payroll|User:admin')
         self.assertEqual(self.alice.get('/history', status=403)['error'], 'CLUSTER_AUTHORIZATION_FAILED')
 
     def test_3_events_are_filtered_and_paged(self):
@@ -54,7 +54,7 @@ class Overview(unittest.TestCase):
         self.assertEqual([(row['title'], row['fields']['partition_count']) for row in created], [('Topic created', '3')])
         self.assertRegex(created[0]['sentence'], r'^Topic secret was created with 3 partitions and replication factor \d\.$')
         resets = [self.api.get('/events', event='offsets_reset', topic='orders', limit=1, offset=offset) for offset in (0, 1)]
-        self.assertEqual([(page['total'], page['items'][0]['fields']['group']) for page in resets], [(2, 'hidden'), (2, 'billing')])
+        self.assertEqual([(page['total'], page['items'][0]['fields']['group']) for page in resets], [(2, 'payroll'), (2, 'billing')])
         self.assertEqual(self.api.get('/events', level='warning', group='billing')['total'], 0)
         self.assertEqual(self.api.get('/events', max_events=2)['total'], 2)
 
