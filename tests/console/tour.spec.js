@@ -5,8 +5,8 @@ const views = ['', 'topics', 'topics/shop.orders', 'topics/shop.orders/records',
   'groups/shop-billing/members', 'groups/shop-billing/rebalances',
   'groups/shop-analytics', 'schemas', 'schemas/shop.payments-value', 'security/users', 'security/acls',
   'security/explain', 'security/quotas', 'cluster/brokers', 'cluster/disks', 'cluster/quorum', 'cluster/reassignments',
-  'cluster/brokers/1', 'cluster/transactions', 'cluster/production', 'links', 'events', 'security/audit', 'cluster/clients',
-  'cluster/topic_usage', 'topics/shop.orders/clients'];
+  'cluster/brokers/1', 'cluster/transactions', 'cluster/production', 'links', 'events', 'security/audit',
+  'cluster/clients', 'cluster/topic_usage', 'topics/shop.orders/clients'];
 
 const nameOf = (view) => view.replaceAll('/', '-') || 'overview';
 
