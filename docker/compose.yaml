@@ -2,7 +2,7 @@
 # Bootstrap servers from the host: localhost:9092,localhost:9094,localhost:9096
 # From containers on the jackdaw_default network: jackdaw-1:19092,jackdaw-2:19092,jackdaw-3:19092
 # The console is on http://localhost:9680, and on ports 9681 and 9682 for the other nodes.
-# Its health is "Unknown" until clients have used the mapped ports. To test them, run `jackdaw cluster explain` on the host.
+# Its health is "Unknown" until clients have used the mapped ports. To test them, run `jackdaw cluster explain`.
 # The schema registry is on localhost:8081, and on port 8081 of each node.
 # No listener has authentication, so all ports are published on 127.0.0.1 only.
 # To add Prometheus on localhost:9090, run `docker compose --profile monitoring up`.
