@@ -1,4 +1,5 @@
 // Input that looks right, but would select other records or have no effect.
+import { Buffer } from 'node:buffer';
 import { readFile } from 'node:fs/promises';
 import { expect, test } from './harness.js';
 

@@ -171,7 +171,7 @@ class Records(unittest.TestCase):
     def test_an_interrupted_resend_releases_its_lease(self):
         self.jackdaw('produce', self.topic, text=''.join(f'{n}\n' for n in range(30)))
         resend = ('record', 'resend', self.topic, '--to', self.copy, '--yes')
-        with subprocess.Popen([*self.command, *resend, '--rate', '1'], stdout=subprocess.DEVNULL) as process:
+        with subprocess.Popen([*self.command, *resend, '--rate', '1'], stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process:
             try:
                 wait_until(lambda: self.contents(self.copy))
             finally:
