@@ -3,12 +3,14 @@
 import json
 import os
 import pathlib
+import re
 import shutil
 import subprocess
 import tempfile
 import unittest
 
 from support.broker import BIN, Broker, free_port
+from support.manifest_rounds import check_rounds
 from support.waiting import wait_until
 
 EXAMPLE = pathlib.Path(__file__).resolve().parents[3] / 'examples/manifest'
@@ -31,6 +33,7 @@ class Manifests(unittest.TestCase):
         for node in nodes:
             self.addCleanup(node.__exit__)
             node.launch()
+        self.node = nodes[0]
         for node in nodes:
             node.said('Kafka Server started')
         self.login = '--config', 'keys/admin.properties'
@@ -65,6 +68,9 @@ class Manifests(unittest.TestCase):
         for name, text in files.items():
             (self.folder / 'kafka' / name).write_text(text)
 
+    def test_after_apply_the_plan_is_empty_and_the_export_equals_the_file(self):
+        check_rounds(('--config', self.folder / 'keys/admin.properties'), seed=1, rounds=12)
+
     def test_an_edited_export_is_applied_and_exported_again(self):
         self.apply()
         self.jackdaw('topic', 'create', 'product-changelog')
@@ -82,7 +88,7 @@ class Manifests(unittest.TestCase):
 
     def test_drift_that_apply_cannot_resolve(self):
         self.apply()
-        self.jackdaw('topic', 'alter', 'orders', '--partitions', '7')
+        self.jackdaw('topic', 'add-partitions', 'orders', '--total', '7')
         self.jackdaw('topic', 'create', 'orders.old', '--config', 'jackdaw.deletion.protection=true')
         (self.folder / 'v2.json').write_text((EXAMPLE / 'order.schema.json').read_text().replace('"string"', '["string", "null"]'))
         self.jackdaw('schema', 'register', 'orders-value', 'v2.json')
@@ -111,10 +117,12 @@ class Manifests(unittest.TestCase):
             topics: [{name: audit}, {name: state, configs: {cleanup.policy: compact}}]'''})
         self.apply('--yes')
         self.write({'a.yaml': '''
-            cluster: {configs: {log.retention.ms: 1d}}
-            topics: [{name: audit, configs: {retention.ms: 365d}}, {name: state, configs: {cleanup.policy: delete}}]'''})
+            cluster: {configs: {log.retention.ms: 77777777}}
+            topics: [{name: audit, configs: {retention.ms: 99999999999}}, {name: state, configs: {cleanup.policy: delete}}]'''})
         self.apply('--yes')
         self.assertRegex(self.jackdaw('export'), r'cleanup.policy: delete\n(?! +retention)')
+        logs = [*self.node.folder.rglob('__cluster_metadata*/*.log'), *self.folder.rglob('__cluster_metadata*/*.log')]
+        wait_until(lambda: re.search(rb'(?s)99999999999.*log\.retention\.ms.{0,9}77777777', logs[0].read_bytes()), timeout_s=10)
 
     def test_schemas_are_checked_as_they_will_be(self):
         user = '{subject: a, file: a.avsc, references: [{name: Z, subject: z, version: 1}]}'

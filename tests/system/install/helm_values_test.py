@@ -21,7 +21,7 @@ class Values(unittest.TestCase):
     def test_large_integers_are_exact_or_rejected(self):
         for values in (lambda n: {'config': {'a.b': n}}), (lambda n: {'topics': [{'name': 't', 'config': {'a.b': n}}]}):
             for number in 2**63 - 1, 2**53 - 1, str(2**53 + 1), 0.5:
-                self.assertRegex(template(values(number)), f'a.b={number}["\']')
+                self.assertRegex(template(values(number)), f'a.b(=|: "){number}"')
             self.assertRaisesRegex(CommandFailed, 'a.b: Helm rounds', template, values(2**53 + 1))
 
     def test_brokers_avoid_each_others_hosts(self):
@@ -84,7 +84,7 @@ class Values(unittest.TestCase):
         self.assertNotIn('self.healing', json.dumps(objects))
         for value in 'true', 'false':
             output = template({'config': {'jackdaw.self.healing.enable': value == 'true'}})
-            self.assertIn(f'config set broker default jackdaw.self.healing.enable={value}\n', output)
+            self.assertIn(f'jackdaw.self.healing.enable: "{value}"\n', output)
             self.assertNotIn(NEW_CLUSTER, output)
 
 
