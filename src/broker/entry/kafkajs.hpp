@@ -24,9 +24,11 @@ inline bool is_never_retried(const request& r) {
          is_named_kafkajs(r);
 }
 
-// For FindCoordinator. With another client ID, the fence can reject KafkaJS's EndTxn after its coordinator has moved.
+// With another client ID, the fence can reject KafkaJS's EndTxn after its coordinator has moved. FindCoordinator and
+// Metadata therefore keep listing an excluded broker.
 inline bool needs_stable_coordinator(const request& r) {
-  return r.version() == 2 && has_kafkajs_handshake(r) && !is_named_kafkajs(r);
+  const auto kafkajs_version = r.api().key == protocol::api_key::metadata ? 6 : 2;
+  return r.version() == kafkajs_version && has_kafkajs_handshake(r) && !is_named_kafkajs(r);
 }
 
 }  // namespace jackdaw::broker

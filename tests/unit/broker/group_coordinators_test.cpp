@@ -4,6 +4,7 @@
 #include <set>
 
 #include "forwarding_fixture.hpp"
+#include "jackdaw/controller/features.hpp"
 #include "jackdaw/metadata/image_builder.hpp"
 #include "jackdaw/protocol/coordinator_partition.hpp"
 #include "jackdaw/protocol/messages/find_coordinator.hpp"
@@ -170,6 +171,7 @@ TEST_F(group_coordinators, an_exclusion_does_not_move_a_stable_coordinator) {
   metadata::image_builder builder(metadata::image::empty());
   for (const auto id : {slow, healthy}) {
     metadata::broker_registered b{id, broker_epoch{id.value()}, uuid{1, 1}, {}, {}};
+    b.features = controller::features_of_registration();
     if (id == slow) b.excluded_by = {healthy};
     ASSERT_TRUE(builder.apply(b));
   }
@@ -183,6 +185,11 @@ TEST_F(group_coordinators, an_exclusion_does_not_move_a_stable_coordinator) {
   EXPECT_EQ(broker::coordinator_of(*image, state_topic::transactions, "tx"), healthy);
   EXPECT_EQ(broker::stable_coordinator_of(*image, state_topic::transactions, "tx"), slow);
   EXPECT_EQ(broker::stable_coordinator_of(*image, state_topic::transactions, "tx", {slow}), healthy);
+
+  metadata::image_builder mixed(image);
+  ASSERT_TRUE(mixed.apply(metadata::broker_registered{broker_id{3}, broker_epoch{4}, uuid{1, 1}, {}, {}}));
+  const auto with_old_broker = mixed.finish({raft_index{4}, raft_term{1}}).after;
+  EXPECT_EQ(broker::stable_coordinator_of(*with_old_broker, state_topic::transactions, "tx"), healthy);
 }
 
 TEST_F(group_coordinators, nobody_coordinates_where_nobody_serves) {

@@ -7,6 +7,7 @@
 
 #include "auto_create.hpp"
 #include "entry/forwarding.hpp"
+#include "entry/kafkajs.hpp"
 #include "handlers/cluster_view.hpp"
 #include "handlers/handler_waits.hpp"
 #include "handlers/handlers.hpp"
@@ -102,7 +103,8 @@ class metadata_answer {
   void add_brokers(const shard_state& shard) {
     for (const auto& [id, b] : image_->brokers()) {
       const auto* endpoint = shard.is_named(*b) ? endpoint_of(*b, listener_) : nullptr;
-      const bool is_omitted = b->is_omitted() && (b->fenced || id != shard.node_id());
+      const bool may_coordinate = !b->shutting_down && needs_stable_coordinator(r_);
+      const bool is_omitted = b->is_omitted() && (b->fenced || (id != shard.node_id() && !may_coordinate));
       if (endpoint == nullptr || (is_omitted && !needs_placeholder_address(*r_.client()))) continue;
       auto& row = message_.brokers.emplace_back();
       row.node_id = id;
