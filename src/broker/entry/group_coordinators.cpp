@@ -1,9 +1,8 @@
 #include "group_coordinators.hpp"
 
-#include <algorithm>
 #include <vector>
 
-#include "jackdaw/controller/features.hpp"
+#include "jackdaw/controller/excluded_brokers.hpp"
 #include "jackdaw/protocol/coordinator_partition.hpp"
 
 namespace jackdaw::broker {
@@ -30,10 +29,8 @@ std::optional<broker_id> coordinator_of(const metadata::image& image, coordinato
 std::optional<broker_id> stable_coordinator_of(const metadata::image& image, coordinator::state_topic topic,
                                                std::string_view key, const std::set<broker_id>& unavailable) {
   // All brokers must give the same response, and one that excludes no broker returns the leader.
-  const bool is_upgraded = std::all_of(image.brokers().begin(), image.brokers().end(), [](const auto& entry) {
-    return controller::supports(*entry.value, controller::exclusion_feature, 1);
-  });
-  if (const auto* found = image.find_topic(coordinator::name_of(topic)); found != nullptr && is_upgraded) {
+  const auto* found = image.find_topic(coordinator::name_of(topic));
+  if (found != nullptr && controller::supports_exclusion(image)) {
     for (const auto id : found->partition(protocol::coordinator_partition(key, found->partition_count())).replicas) {
       const auto* b = image.find_broker(id);
       if (b != nullptr && !b->fenced && !b->shutting_down && !unavailable.contains(id)) return id;
