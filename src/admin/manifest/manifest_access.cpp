@@ -2,8 +2,10 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <charconv>
 
 #include "jackdaw/admin/name_checks.hpp"
+#include "jackdaw/base/config_broker.hpp"
 #include "manifest_planner.hpp"
 
 namespace jackdaw::admin {
@@ -176,7 +178,64 @@ void compare_quota(manifest_comparison& c, diff_action action, const quota_targe
   if (!entry.details.empty()) c.add(std::move(entry));
 }
 
+// The caller opens several connections to a broker, and shares the limits with other clients.
+constexpr std::int32_t caller_connections_min = 10;
+
+bool is_limit_below(const std::optional<std::string>& limit, std::int32_t minimum) {
+  std::int32_t value = 0;
+  return limit && std::from_chars(limit->data(), limit->data() + limit->size(), value).ec == std::errc() &&
+         value < minimum;
+}
+
+// By host. The cluster's validation reports an invalid value.
+std::map<std::string, std::int32_t> connection_overrides_in(const std::optional<std::string>& text) {
+  std::map<std::string, std::int32_t> limits;
+  if (const auto parsed = parse_connection_overrides(text.value_or(""))) {
+    for (const auto& [host, count] : *parsed) limits[host] = count;
+  }
+  return limits;
+}
+
+void reject_connection_limit(manifest_comparison& c, const std::string& name, const std::string& why) {
+  c.reject("cluster config " + name, why + ", which may lock out the caller; to do this anyway, use jackdaw config");
+}
+
+// The caller cannot know its address as brokers see it, so any host may be the caller's.
+void check_connection_overrides(manifest_comparison& c, const std::string& name, diff_entry& entry) {
+  const auto before = connection_overrides_in(c.current_cluster_config(name));
+  const auto after = connection_overrides_in(c.planned_cluster_config(name));
+  for (const auto& [host, count] : after) {
+    if (count < caller_connections_min && (!before.contains(host) || count < before.at(host)))
+      reject_connection_limit(c, name, fmt::format("{} would be limited to {} connections", host, count));
+  }
+  const auto per_ip = c.planned_cluster_config("max.connections.per.ip");
+  for (const auto& [host, count] : before) {
+    if (count == 0 || after.contains(host)) continue;
+    if (!per_ip)
+      entry.risks.push_back(
+          fmt::format("{} gets max.connections.per.ip of the brokers' files, which is unknown.", host));
+    else if (is_limit_below(per_ip, caller_connections_min))
+      reject_connection_limit(c, name, fmt::format("{} would be limited to {} connections", host, *per_ip));
+  }
+}
+
 }  // namespace
+
+// Listeners and their security configs need no check, because they cannot be cluster-wide.
+void check_connection_limits(manifest_comparison& c, diff_entry& entry) {
+  for (const auto& change : c.plan.cluster_configs) {
+    const auto& name = change.name;
+    // A listener's own limit has a prefix.
+    const bool is_count = name.ends_with("max.connections") || name.ends_with("max.connections.per.ip");
+    const auto minimum = is_count ? caller_connections_min : 1;
+    if (name == "max.connections.per.ip.overrides") {
+      check_connection_overrides(c, name, entry);
+    } else if ((is_count || name.ends_with("max.connection.creation.rate")) &&
+               is_limit_below(c.planned_cluster_config(name), minimum)) {
+      reject_connection_limit(c, name, fmt::format("the limit would be below {}", minimum));
+    }
+  }
+}
 
 void compare_users(manifest_comparison& c) {
   const auto& existing = c.cluster.resources.users;

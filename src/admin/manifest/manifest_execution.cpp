@@ -3,12 +3,15 @@
 
 #include <algorithm>
 
+#include "common/static_configs.hpp"
 #include "jackdaw/admin/acl_requests.hpp"
 #include "jackdaw/admin/authorized_operations.hpp"
 #include "jackdaw/admin/manifest_requests.hpp"
 #include "jackdaw/admin/reassignment_plans.hpp"
 #include "jackdaw/admin/reassignments.hpp"
 #include "jackdaw/admin/topic_requests.hpp"
+#include "jackdaw/base/config_lookup.hpp"
+#include "jackdaw/base/min_replication_factor.hpp"
 #include "jackdaw/protocol/messages/alter_client_quotas.hpp"
 #include "jackdaw/protocol/messages/create_partitions.hpp"
 #include "jackdaw/protocol/messages/incremental_alter_configs.hpp"
@@ -17,6 +20,17 @@
 
 namespace jackdaw::admin {
 namespace {
+
+// Empty if the plan does not change the minimum, or if its new value is unknown.
+std::optional<std::int64_t> changed_min_replication_factor(net::client& client, const manifest_plan& plan) {
+  const std::string key(min_replication_factor_key);
+  const auto change = std::ranges::find(plan.cluster_configs, key, &config_change::name);
+  if (change == plan.cluster_configs.end()) return std::nullopt;
+  const auto text =
+      change->operation == config_operation::set ? change->value : read_static_configs(client, {key})[key];
+  const auto minimum = parse(key_named(config_scope::broker, key), text);
+  return minimum ? std::optional<std::int64_t>(minimum->integer()) : std::nullopt;
+}
 
 // Sends the changes that the cluster can validate.
 struct plan_sender {
@@ -36,7 +50,25 @@ struct plan_sender {
     if (const auto done = attempt(work); !done) on_rejected(label, done.error());
   }
 
+  // The controller validates against the current minimum replication factor, but the topic must meet the planned one.
+  template <class Result>
+  void check_new_topic(const Result& result, std::int64_t minimum) const {
+    const std::string name(result.name);
+    if (result.error_code == protocol::error_code::none && result.replication_factor > 0 &&
+        result.replication_factor < minimum) {
+      return on_rejected("topic " + name,
+                         usage(fmt::format("the default replication factor {} is below {}={}; set replicationFactor",
+                                           result.replication_factor, min_replication_factor_key, minimum)));
+    }
+    const bool is_below_current_minimum = result.error_code == protocol::error_code::policy_violation &&
+                                          result.error_message &&
+                                          result.error_message->contains(min_replication_factor_key);
+    if (!is_below_current_minimum || plan.new_topics.at(name).replication_factor.value_or(1) < minimum)
+      check_topic(name, result);
+  }
+
   void send_new_topics() const {
+    const auto minimum = validate_only ? changed_min_replication_factor(client, plan) : std::nullopt;
     const auto records_of = [](const auto& topic) {
       constexpr std::int32_t assumed_partitions = 50;
       return 1 + static_cast<std::size_t>(topic.second.partitions.value_or(assumed_partitions)) +
@@ -54,7 +86,13 @@ struct plan_sender {
         for (const auto& [key, value] : spec.configs) topic.configs.push_back({key, value, {}});
       }
       const auto response = need(client.call<protocol::create_topics_response>(request));
-      for (const auto& result : response.body.topics) check_topic(result.name, result);
+      for (const auto& result : response.body.topics) {
+        if (minimum) {
+          check_new_topic(result, *minimum);
+        } else {
+          check_topic(result.name, result);
+        }
+      }
     }
   }
 
@@ -169,9 +207,14 @@ void delete_planned_topics(net::client& client, const manifest_plan& plan) {
     for (const auto& [name, id] : batch) request.topics.emplace_back().topic_id = id;
     const auto response = need(client.call<protocol::delete_topics_response>(request));
     for (const auto& result : response.body.responses) {
-      if (result.error_code != protocol::error_code::none &&
-          result.error_code != protocol::error_code::unknown_topic_id)
-        throw refused(topic_named(result.name.value_or("")), result.error_code, result.error_message);
+      if (result.error_code == protocol::error_code::none ||
+          result.error_code == protocol::error_code::unknown_topic_id)
+        continue;
+      // The response to a deletion by ID can omit the name.
+      const auto topic =
+          std::ranges::find_if(batch, [&result](const auto& entry) { return entry.second == result.topic_id; });
+      throw refused(topic_named(topic == batch.end() ? std::string() : topic->first), result.error_code,
+                    result.error_message);
     }
   }
 }

@@ -1,6 +1,7 @@
 #include <fmt/format.h>
 
 #include <algorithm>
+#include <tuple>
 
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/manifest.hpp"
@@ -127,9 +128,12 @@ class manifest_parser {
     const yaml_fields fields(entry, {"name", "partitions", "replicationFactor", "configs", "allowReserved"});
     const auto at = fields.required("name");
     const auto name = at.name();
-    if (name.starts_with("__")) at.reject("topic " + name + " is internal, and cannot be declared");
+    constexpr std::string_view internal_topics[] = {"__cluster_metadata", "__consumer_offsets", "__remote_log_metadata",
+                                                    "__share_group_state", "__transaction_state"};
+    if (std::ranges::count(internal_topics, name) != 0)
+      at.reject("topic " + name + " is internal, and cannot be declared");
     if (!fields.flag("allowReserved") && is_reserved_topic(name))
-      at.reject("topic " + name + " has a name that Kafka Streams, Connect or a schema registry uses; " +
+      at.reject("topic " + name + " has a name that is reserved for Kafka, Streams, Connect or a schema registry; " +
                 "to manage it anyway, add allowReserved: true");
     declare("topic " + name, at);
     auto& topic = into_.resources.topics[name];
@@ -169,8 +173,9 @@ class manifest_parser {
     auto acls = checked_at(operations, [&] { return acls_of(grant); });
     into_.resources.acls.insert(acls.begin(), acls.end());
     for (const auto& acl : acls) into_.locations.emplace(acl_label(acl), entry.location());
-    // Roles overlap, so only a whole entry is a duplicate.
-    const auto [first, is_new] = acl_entries_.emplace(std::move(acls), entry.location());
+    // Roles overlap, and a template cannot tell which entries are equivalent, so only a repeated entry is a duplicate.
+    const auto [first, is_new] =
+        acl_entries_.emplace(std::tuple(std::move(acls), grant.operations, fields.flag("prefix")), entry.location());
     if (!is_new) entry.reject("duplicate ACL; it is also at " + first->second);
   }
 
@@ -229,7 +234,7 @@ class manifest_parser {
   std::string directory_;  // empty, or ends with '/'
   const schema_file_reader& read_;
   manifest& into_;
-  std::map<std::vector<metadata::acl>, std::string> acl_entries_;
+  std::map<std::tuple<std::vector<metadata::acl>, std::vector<std::string>, bool>, std::string> acl_entries_;
   std::set<manifest_section> file_sections_;
   prefix_set shared_prefixes_;
 };

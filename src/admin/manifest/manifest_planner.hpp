@@ -26,6 +26,12 @@ struct manifest_comparison {
   }
   void reject(const std::string& label, std::string_view why) { plan.errors.push_back(desired.error_at(label, why)); }
   void block(const std::string& label, std::string_view why) { plan.blockers.push_back(desired.error_at(label, why)); }
+  // A cluster-wide config's value in the brokers' files, or else its default. These three are empty if it is unknown.
+  std::optional<std::string> static_config(std::string_view name) const;
+  std::optional<std::string> current_cluster_config(std::string_view name) const;
+  // After compare_cluster_configs.
+  std::optional<std::string> planned_cluster_config(std::string_view name) const;
+  bool changes_cluster_config(std::string_view name) const;
   // Only for new resources, so that a manifest can still describe an existing one with such a name.
   template <class Check>
   void check_names(const std::string& label, const Check& check) {
@@ -38,7 +44,8 @@ struct manifest_comparison {
 };
 
 void compare_cluster_configs(manifest_comparison& c);
-// After compare_cluster_configs.
+// These two run after the cluster-wide configs are planned.
+void check_connection_limits(manifest_comparison& c, diff_entry& entry);
 void compare_topics(manifest_comparison& c);
 void compare_users(manifest_comparison& c);
 void compare_acls(manifest_comparison& c);

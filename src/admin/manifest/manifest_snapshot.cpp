@@ -1,6 +1,7 @@
 // Reads a cluster's resources. A resource that cannot be read is a failure, because the plan would treat it as absent.
 #include <algorithm>
 
+#include "common/static_configs.hpp"
 #include "jackdaw/admin/acl_requests.hpp"
 #include "jackdaw/admin/brokers_up.hpp"
 #include "jackdaw/admin/manifest_requests.hpp"
@@ -15,7 +16,7 @@
 namespace jackdaw::admin {
 namespace {
 
-void snapshot_cluster_configs(net::client& client, cluster_snapshot& out) {
+void snapshot_cluster_configs(net::client& client, const manifest& desired, cluster_snapshot& out) {
   const resource all_brokers{resource_type::broker, ""};
   const auto response = describe_configs(client, all_brokers, false);
   for (const auto& config : response.body.results.front().configs) {
@@ -23,6 +24,11 @@ void snapshot_cluster_configs(net::client& client, cluster_snapshot& out) {
       continue;
     if (config.value) out.resources.cluster_configs.emplace(config.name, *config.value);
   }
+  if (desired.resources.cluster_configs == out.resources.cluster_configs) return;
+  std::set<std::string> keys{"max.connections.per.ip", "max.connections.per.ip.overrides"};
+  for (const auto& [name, value] : desired.resources.cluster_configs) keys.insert(name);
+  for (const auto& [name, value] : out.resources.cluster_configs) keys.insert(name);
+  out.inherited[""] = read_static_configs(client, std::vector<std::string>(keys.begin(), keys.end()));
 }
 
 void snapshot_topic_configs(net::client& client, const manifest& desired, const std::vector<std::string>& names,
@@ -184,7 +190,7 @@ void snapshot_subjects(registry_client& registry, const manifest& desired, clust
 
 cluster_snapshot read_cluster_snapshot(net::client& client, registry_client* registry, const manifest& desired) {
   cluster_snapshot out;
-  if (desired.has(manifest_section::cluster)) snapshot_cluster_configs(client, out);
+  if (desired.has(manifest_section::cluster)) snapshot_cluster_configs(client, desired, out);
   if (desired.has(manifest_section::topics)) snapshot_topics(client, desired, out);
   if (desired.has(manifest_section::acls) || desired.has(manifest_section::users)) snapshot_access(client, out);
   if (desired.has(manifest_section::users)) {

@@ -63,7 +63,7 @@ std::vector<config_change> compare_configs(manifest_comparison& c, const std::st
     const auto before = config_in(current, name);
     if (before && is_same_config_value(find_key(scope, name), *before, value)) continue;
     if (!before) check_config_key(c, scope, entry.label, name);
-    add({name, topic.empty() ? before : effective_topic_config(c.cluster, topic, name), value});
+    add({name, topic.empty() ? c.current_cluster_config(name) : effective_topic_config(c.cluster, topic, name), value});
   }
   for (const auto& [name, value] : current) {
     if (wanted.contains(name)) continue;
@@ -109,9 +109,9 @@ void override_changing_defaults(manifest_comparison& c, const std::string& topic
 
 // The controller enforces the minimum only for new topics, and validates them before the plan changes it.
 void check_planned_replication_factor(manifest_comparison& c, const std::string& label, std::int32_t factor) {
-  const auto declared = setting_if_set<std::int64_t>(config_scope::broker, min_replication_factor_key,
-                                                     {.static_broker = &c.desired.resources.cluster_configs});
-  const auto minimum = declared.value_or(c.cluster.min_replication_factor);
+  const auto planned = parse(key_named(config_scope::broker, min_replication_factor_key),
+                             c.planned_cluster_config(min_replication_factor_key).value_or(""));
+  const auto minimum = planned ? planned->integer() : c.cluster.min_replication_factor;
   if (factor < minimum)
     c.reject(label, fmt::format("replicationFactor {} is below {}={}", factor, min_replication_factor_key, minimum));
 }
@@ -164,9 +164,21 @@ bool may_be_connect_topic(const cluster_snapshot& cluster, const std::string& na
     if (lower.find(part) != std::string::npos) return true;
   }
   // A worker's own topics are always compacted.
-  constexpr std::string_view suffixes[] = {"config", "configs", "offset", "offsets", "status", "statuses"};
-  return std::ranges::any_of(suffixes, [&lower](std::string_view suffix) { return lower.ends_with(suffix); }) &&
-         effective_topic_config(cluster, name, "cleanup.policy").value_or("compact") == "compact";
+  constexpr std::string_view words[] = {"config", "configs", "offset", "offsets", "status", "statuses"};
+  const bool names_connect = lower.contains("connect");
+  const auto matches = [&](std::string_view word) {
+    return names_connect ? lower.contains(word) : lower.ends_with(word);
+  };
+  return std::ranges::any_of(words, matches) &&
+         effective_topic_config(cluster, name, "cleanup.policy").value_or("compact").contains("compact");
+}
+
+// Topics are deleted after the cluster-wide configs have changed.
+bool will_be_protected(const manifest_comparison& c, const std::string& topic) {
+  if (c.changes_cluster_config(default_protection_key) &&
+      !c.cluster.resources.topics.at(topic).configs.contains(topic_protection_key))
+    return c.planned_cluster_config(default_protection_key) != "false";
+  return effective_topic_config(c.cluster, topic, topic_protection_key) == "true";
 }
 
 void plan_topic_deletion(manifest_comparison& c, const std::string& name) {
@@ -176,7 +188,7 @@ void plan_topic_deletion(manifest_comparison& c, const std::string& name) {
     return;
   }
   if (!c.prunes()) return;
-  if (effective_topic_config(c.cluster, name, topic_protection_key) == "true")
+  if (will_be_protected(c, name))
     c.block("topic " + name,
             fmt::format("it is protected from deletion; declare it, or set {}=false", topic_protection_key));
   c.plan.deleted_topics[name] = c.cluster.topic_ids.at(name);
@@ -185,10 +197,31 @@ void plan_topic_deletion(manifest_comparison& c, const std::string& name) {
 
 }  // namespace
 
+std::optional<std::string> manifest_comparison::static_config(std::string_view name) const {
+  const auto values = cluster.inherited.find("");
+  return values == cluster.inherited.end() ? std::nullopt : config_in(values->second, name);
+}
+
+std::optional<std::string> manifest_comparison::current_cluster_config(std::string_view name) const {
+  if (auto value = config_in(cluster.resources.cluster_configs, name)) return value;
+  return static_config(name);
+}
+
+std::optional<std::string> manifest_comparison::planned_cluster_config(std::string_view name) const {
+  const auto change = std::ranges::find(plan.cluster_configs, name, &config_change::name);
+  if (change == plan.cluster_configs.end()) return current_cluster_config(name);
+  return change->operation == config_operation::set ? std::optional(change->value) : static_config(name);
+}
+
+bool manifest_comparison::changes_cluster_config(std::string_view name) const {
+  return std::ranges::count(plan.cluster_configs, name, &config_change::name) != 0;
+}
+
 void compare_cluster_configs(manifest_comparison& c) {
   diff_entry entry{diff_action::change, "cluster"};
   c.plan.cluster_configs =
       compare_configs(c, "", c.desired.resources.cluster_configs, c.cluster.resources.cluster_configs, entry);
+  check_connection_limits(c, entry);
   c.add(std::move(entry));
 }
 

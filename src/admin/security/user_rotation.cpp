@@ -6,6 +6,7 @@
 
 #include "jackdaw/admin/acl_plans.hpp"
 #include "jackdaw/admin/acl_requests.hpp"
+#include "jackdaw/admin/name_checks.hpp"
 #include "jackdaw/base/shell_words.hpp"
 
 namespace jackdaw::admin {
@@ -42,6 +43,7 @@ user_profile read_user_profile(net::client& client, const std::string& user) {
 }
 
 void copy_acls_and_quotas(net::client& client, const user_profile& from, const std::string& to) {
+  check_user_name(to);
   if (from.is_empty()) {
     throw failure(failure_kind::not_found, "user '" + from.name + "' has no credentials, ACLs or quotas to copy",
                   "see: jackdaw user list");

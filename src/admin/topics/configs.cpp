@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "common/static_configs.hpp"
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/brokers_up.hpp"
 #include "jackdaw/protocol/messages/incremental_alter_configs.hpp"
@@ -174,6 +175,36 @@ std::vector<config_change> parse_changes(const std::vector<std::string>& set, co
   for (const auto& name : unset) out.push_back({name, config_operation::remove, {}});
   if (out.empty()) throw usage("nothing to change; specify key=value to set, or a key to unset");
   return out;
+}
+
+config_map read_static_configs(net::client& client, const std::vector<std::string>& keys) {
+  if (keys.empty()) return {};
+  const auto read_broker = [&](broker_id id) {
+    const auto response = describe_configs(client, {resource_type::broker, std::to_string(id.value())}, false, keys);
+    config_map values;
+    for (const auto& config : response.body.results.front().configs) {
+      const auto add = [&](std::int8_t source, const auto& value) {
+        if (value && (source == source_default || static_cast<config_source>(source) == config_source::static_broker))
+          values.emplace(config.name, *value);
+      };
+      add(config.config_source, config.value);
+      for (const auto& synonym : config.synonyms) {
+        if (synonym.name == config.name) add(synonym.source, synonym.value);
+      }
+    }
+    return values;
+  };
+  const auto common = attempt([&] {
+    need(client.refresh_metadata(std::vector<std::string>{}));
+    std::optional<config_map> shared;
+    for (const auto id : brokers_up(client)) {
+      const auto values = read_broker(id);
+      if (!shared) shared = values;
+      std::erase_if(*shared, [&values](const auto& entry) { return std::ranges::count(values, entry) == 0; });
+    }
+    return shared.value_or(config_map());
+  });
+  return common ? *common : config_map();
 }
 
 std::map<broker_id, outcome<config_values>> read_broker_configs(net::client& client, const std::set<broker_id>& brokers,

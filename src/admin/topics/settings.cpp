@@ -1,6 +1,7 @@
 #include "jackdaw/admin/settings.hpp"
 #include <fmt/format.h>
 #include <algorithm>
+#include "common/static_configs.hpp"
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/brokers_up.hpp"
 #include "jackdaw/admin/log_story.hpp"
@@ -66,8 +67,15 @@ bool increases_data_loss(const config_key& key, const setting_change& change) {
   };
   const auto before = parsed(change.before);
   const auto after = parsed(change.after);
+  if (key.name == "jackdaw.remote.storage.dismissed.dispute") return !change.after.value_or("").empty();
+  if (key.name == "jackdaw.remote.storage.read.only.root")
+    return !change.after || (!change.before.value_or("").empty() && change.before != change.after);
+  if (key.name == "jackdaw.remote.backup")
+    return change.before != "none" && change.after != "all" && (!change.after || change.before != change.after);
+  if (key.name == "jackdaw.remote.storage.undo.ms" && change.before == "0") return false;
   if (after.is_null()) return true;
-  if (key.name == "remote.storage.enable") return !after.boolean() && before != after;
+  if (key.name == "remote.storage.enable" || key.name == "jackdaw.retention.from.arrival")
+    return !after.boolean() && before != after;
   if (key.type == config_type::boolean) return after.boolean() && before != after;
   if (key.type == config_type::list)
     return std::ranges::any_of(after.list(), [&](const auto& policy) {
@@ -96,6 +104,24 @@ std::optional<std::string> value_after(const setting& now, const config_change& 
   }
   std::erase(items, std::string_view());
   return fmt::format("{}", fmt::join(items, ","));
+}
+
+// The cluster-wide resource lists only dynamic values. Without the static ones, every first value would get a warning.
+std::vector<setting> read_settings_before(net::client& client, const resource& of,
+                                          const std::vector<config_change>& changes) {
+  auto current = read_settings(client, of);
+  if (!of.name.empty()) return current;
+  std::vector<std::string> unset;
+  for (const auto& c : changes) {
+    const bool can_lose_records = !data_loss_warning({c.name, std::nullopt, std::nullopt}).empty();
+    if (can_lose_records && std::ranges::count(current, c.name, &setting::name) == 0) unset.push_back(c.name);
+  }
+  for (const auto& [name, value] : read_static_configs(client, unset)) {
+    auto& added = current.emplace_back();
+    added.name = name;
+    added.value = added.inherited = value;
+  }
+  return current;
 }
 
 settings_plan plan_from(const std::vector<setting>& current, const std::vector<config_change>& changes) {
@@ -153,6 +179,19 @@ std::string data_loss_warning(const setting_change& change) {
       {"min.insync.replicas",
        "writes with acks=all can be acknowledged by fewer replicas, and so survive fewer failures."},
       {"remote.storage.enable", "all records in tiered storage will be deleted. Only local records remain."},
+      {"jackdaw.retention.from.arrival",
+       "retention will count only from record timestamps, so recent records with old timestamps will be deleted."},
+      {"jackdaw.write.caching", "a power failure can lose acknowledged records."},
+      {"remote.log.copy.disable", "uploads stop, so new records will have no copy in the object store."},
+      {"jackdaw.remote.backup", "backups stop for topics that the new value does not select."},
+      {"jackdaw.remote.storage.undo.ms",
+       "deletions older than {} can no longer be undone. Without an undo period, backups of some topics can stop."},
+      {"jackdaw.remote.storage.restart.grace.ms",
+       "a copy of this cluster can delete remote records sooner after it starts."},
+      {"jackdaw.remote.storage.read.only.root",
+       "the previous root is no longer read-only, so a takeover can delete its records."},
+      {"jackdaw.remote.storage.dismissed.dispute",
+       "deletions resume, and can remove remote records that another cluster needs."},
       {"jackdaw.remote.allow.missing.state",
        "replicas can start without producer state or unavailable records, which can lose records, duplicate them and "
        "expose aborted ones."},
@@ -171,14 +210,14 @@ std::string data_loss_warning(const setting_change& change) {
 
 settings_plan plan_settings(net::client& client, const resource& of, const std::vector<config_change>& changes) {
   change_configs(client, of, changes, true);
-  return plan_from(read_settings(client, of), changes);
+  return plan_from(read_settings_before(client, of, changes), changes);
 }
 
 std::vector<std::string> data_loss_warnings(net::client& client, const resource& of,
                                             const std::vector<config_change>& changes) {
   if (of.type != resource_type::topic && of.type != resource_type::broker) return {};
   change_configs(client, of, changes, true);
-  const auto current = attempt([&] { return read_settings(client, of); });
+  const auto current = attempt([&] { return read_settings_before(client, of, changes); });
   return plan_from(current ? *current : std::vector<setting>(), changes).warnings;
 }
 

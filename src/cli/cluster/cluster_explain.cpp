@@ -1,5 +1,8 @@
 // jackdaw cluster explain
+#include <fmt/format.h>
+
 #include <algorithm>
+#include <cstdio>
 #include <utility>
 
 #include "cluster.hpp"
@@ -51,18 +54,20 @@ void explain_cluster(context& ctx, const explain_cluster_options& o) {
   const auto selection = parse_selection(o.topics);
   const auto timeout = ctx.is_timeout_given ? diagnosis_timeout::per_request : diagnosis_timeout::deadline;
   auto [count, found, of_nodes] = diagnose_cluster(ctx.client(), selection, timeout, parse_stuck_after(o.stuck_after));
+  // An incomplete group check is not a finding, because scripts wait for an empty list. JSON output has its note too.
+  const auto is_about_groups = [](const node_problem& p) { return std::string_view(p.name) == "groups_not_checked"; };
   for (const auto& problem : of_nodes) {
     if (problem.is_hint) ctx.note(problem.found.what + ": " + problem.found.way_out);
+    if (is_about_groups(problem)) fmt::print(stderr, "{}: {}\n", problem.found.what, problem.found.way_out);
   }
-  std::erase_if(of_nodes, [](const auto& problem) { return problem.is_hint; });
+  std::erase_if(of_nodes, [&](const auto& problem) { return problem.is_hint || is_about_groups(problem); });
   if (ctx.is_json()) {
     auto rows = rows_of(found);
     for (const auto& n : of_nodes) rows.add({std::string(n.name), {}, {}, n.found.what, n.found.way_out});
     ctx.print(rows);
     return;
   }
-  const auto is_about_groups = [](const node_problem& p) { return std::string_view(p.name) == "groups_not_checked"; };
-  if (found.empty() && std::ranges::all_of(of_nodes, is_about_groups)) {
+  if (found.empty() && of_nodes.empty()) {
     ctx.note(counted(count, "partition") + (count == 1 ? " is" : " are") +
              " healthy: led by the preferred replica, with all replicas in sync");
   }

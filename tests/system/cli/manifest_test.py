@@ -124,6 +124,35 @@ class Manifests(unittest.TestCase):
         logs = [*self.node.folder.rglob('__cluster_metadata*/*.log'), *self.folder.rglob('__cluster_metadata*/*.log')]
         wait_until(lambda: re.search(rb'(?s)99999999999.*log\.retention\.ms.{0,9}77777777', logs[0].read_bytes()), timeout_s=10)
 
+    def test_topics_are_validated_against_the_planned_cluster_configs(self):
+        def commit(configs, topics):
+            self.write({'a.yaml': f'{{prefixes: [""], cluster: {{configs: {{{configs}}}}}, topics: [{topics}]}}'})
+
+        protection, minimum = 'jackdaw.log.deletion.protection: true', 'jackdaw.min.replication.factor'
+        commit(f'{minimum}: 3', '{name: old}')
+        self.apply()
+        commit(f'{protection}, {minimum}: 3', '')
+        self.assertIn('topic old: it is protected', self.jackdaw('apply', 'kafka', '--prune', status=DRIFT))
+        commit(f'{minimum}: 4', '{name: old}, {name: new}')
+        self.assertIn('factor 3 is below', self.jackdaw('apply', 'kafka', status=1))
+        commit(f'{protection}, {minimum}: 2', '{name: old}, {name: two, replicationFactor: 2}')
+        self.apply()
+        commit(protection.replace('true', 'false'), '{name: one, replicationFactor: 1}')
+        self.apply('--prune', '--yes')
+
+    def test_only_a_shorter_undo_period_is_a_risk(self):
+        self.assertNotIn('Warning', self.jackdaw('config', 'set', 'broker', 'default', 'jackdaw.remote.storage.undo.ms=1d', '--dry-run'))
+        self.write({'a.yaml': 'cluster: {configs: {jackdaw.remote.storage.undo.ms: 1d}}'})
+        self.apply()
+        self.assertIn('be undone', self.jackdaw('config', 'set', 'broker', 'default', 'jackdaw.remote.storage.undo.ms=1h', '--dry-run'))
+        self.edit('a.yaml', '1d', '1h')
+        self.assertIn('add --yes', self.jackdaw('apply', 'kafka', '--execute', status=2))
+
+    def test_rejects_a_quota_that_allows_no_connections(self):
+        for rate, status in (0, 2), (0.5, 1):
+            self.write({'a.yaml': f'quotas: [{{defaultIp: true, limits: {{connection_creation_rate: {rate}}}}}]'})
+            self.jackdaw('apply', 'kafka', status=status)
+
     def test_schemas_are_checked_as_they_will_be(self):
         user = '{subject: a, file: a.avsc, references: [{name: Z, subject: z, version: 1}]}'
         self.write({'a.yaml': f'schemas: [{user}, {{subject: z, file: z.avsc, compatibility: NONE}}]',

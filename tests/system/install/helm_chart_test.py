@@ -228,6 +228,30 @@ class LocalProcesses(unittest.TestCase):
         self.run_hook(render(values)['Job/jackdaw-provision'])
         self.assertNotIn('undo.ms', self.jackdaw('config', 'describe', 'broker', 'default'))
 
+    def test_values_of_release_0_5_0_keep_working(self):
+        values = {'brokers': {'count': 1}, 'controllers': {'count': 1}, 'auth': EVERYTHING['auth'],
+                  'topics': [*TOPICS, {'name': '__audit'}, {'name': 'orders', 'config': {'segment.ms': 7_654_321}}]}
+        for user in 'admin', 'alice':
+            (self.folder / 'auth' / user).write_text(f'{user}-secret')
+        self.install(values)
+        self.assertIn('7654321', self.jackdaw('config', 'describe', 'topic', 'orders'))
+        self.jackdaw('topic', 'describe', '__audit')
+        self.jackdaw('user', 'add', 'alice', '-m', 'SCRAM-SHA-256')
+        acls = [{'operations': order, 'topic': 'orders', 'group': 'g'} for order in (['produce', 'consume'], ['consume', 'produce'])]
+        objects = render(values | {'users': [{'name': 'alice', 'acls': acls}] * 2})
+        self.mount(objects)
+        self.run_hook(objects['Job/jackdaw-provision'])
+        self.assertRegex(self.jackdaw('user', 'list'), 'alice +SCRAM-SHA-512')
+
+    def test_hooks_reject_an_image_without_apply(self):
+        objects = render({})
+        self.mount(objects)
+        (self.folder / 'jackdaw').write_text('#!/bin/sh\necho "Usage: jackdaw [OPTIONS] SUBCOMMAND"\n')
+        (self.folder / 'jackdaw').chmod(0o755)
+        self.environment.append(f'PATH={self.folder}:{os.environ["PATH"]}')
+        for hook in 'Job/jackdaw-prepare', 'Job/jackdaw-provision':
+            self.assertRaisesRegex(CommandFailed, 'exited with 1:\n(?s:.*)requires an image', self.run_hook, objects[hook])
+
     def test_single_node(self):
         self.install({'brokers': {'count': 1}, 'controllers': {'count': 1}, 'topics': TOPICS})
         self.assertRegex(self.jackdaw('config', 'describe', 'broker', 'default'), 'self.healing.enable +true')

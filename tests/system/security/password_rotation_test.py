@@ -45,7 +45,8 @@ class PasswordRotation(unittest.TestCase):
 
     def test_rejects_a_user_that_exists_or_has_other_acls(self):
         self.jackdaw('acl', 'add', 'former', 'read', '--topic', 'orders')
-        for user, source, status in ('admin', 'billing', 5), ('former', 'billing', 5), ('new', 'missing', 4), ('new', '*', 2):
+        for user, source, status in (('admin', 'billing', 5), ('former', 'billing', 5), ('new', 'missing', 4), ('new', '*', 2),
+                                     ('User:b2', 'billing', 2)):
             before = self.entries(user)
             self.jackdaw('user', 'add', user, '--copy-from', source, status=status)
             self.assertEqual(self.entries(user), before)
@@ -73,8 +74,11 @@ class PasswordRotation(unittest.TestCase):
         self.jackdaw('acl', 'add', 'billing', 'read', '--group', 'own')
         rows = json.loads(self.run_as(self.old, '-o', 'json', 'group', 'list').stdout)
         self.assertEqual([(row['group'], row['lag']) for row in rows], [('own', 1)])
-        rows = json.loads(self.run_as(self.old, '-o', 'json', 'cluster', 'explain').stdout)
-        self.assertIn('groups_not_checked', [row['problem'] for row in rows])
+        self.jackdaw('acl', 'add', 'billing', 'describe', 'describe_configs', '--cluster')
+        for output in 'json', 'table':
+            done = self.run_as(self.old, '-o', output, 'cluster', 'explain')
+            self.assertIn('The check for stuck groups is incomplete', done.stderr)
+            self.assertEqual(done.stdout.strip(), '[]' if output == 'json' else '')
 
 
 if __name__ == '__main__':

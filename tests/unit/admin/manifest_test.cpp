@@ -211,6 +211,44 @@ topics: [{name: a, replicationFactor: 2}, {name: b, replicationFactor: 2}])");
   EXPECT_THAT(plan.errors, ElementsAre(HasSubstr("topic a: replicationFactor 2 is below"), HasSubstr("topic b")));
 }
 
+TEST(manifest_plan, pruning_the_undo_period_needs_confirmation) {
+  EXPECT_TRUE(plan_between("cluster: {configs: {jackdaw.remote.storage.undo.ms: 1d}}", "{prefixes: [''], cluster: {}}",
+                           {.prune = true})
+                  .needs_confirmation());
+}
+
+TEST(manifest_plan, rejects_connection_limits_that_may_lock_out_the_caller) {
+  const auto errors = [](const std::string& current, const std::string& desired) {
+    return plan_between("cluster: {configs: {" + current + "}}", "cluster: {configs: {" + desired + "}}").errors;
+  };
+  for (const auto* limit : {"max.connections: 0", "max.connections.per.ip: 1", "max.connection.creation.rate: 0",
+                            "listener.name.a.max.connections: 0", "max.connections.per.ip.overrides: 'a:0'"}) {
+    EXPECT_THAT(errors("", limit), ElementsAre(HasSubstr("may lock out the caller"))) << limit;
+    EXPECT_THAT(errors(limit, limit), ElementsAre()) << limit;
+  }
+  const auto* only_a = "max.connections.per.ip: 0, max.connections.per.ip.overrides: 'a:99'";
+  EXPECT_THAT(errors(only_a, "max.connections.per.ip.overrides: 'b:99'"), ElementsAre(HasSubstr("a would be limited")));
+  EXPECT_THAT(errors(only_a, "max.connections.per.ip.overrides: 'a:99,b:99'"), ElementsAre());
+  EXPECT_THAT(errors("", "max.connections.per.ip: 1000"), ElementsAre());
+}
+
+TEST(manifest_plan, spares_compacted_topics_that_name_connect) {
+  const auto* current = R"(
+topics: [{name: my-connect-cluster-offsets-eu, configs: &c {cleanup.policy: compact}},
+         {name: orders.connect.offsets.v2, configs: *c}, {name: order-status-v2, configs: *c},
+         {name: connection-status-log, configs: {cleanup.policy: delete}}])";
+  EXPECT_THAT(plan_labels(plan_between(current, "{prefixes: [''], topics: []}", {.prune = true})),
+              ElementsAre("-topic connection-status-log", "-topic order-status-v2"));
+}
+
+TEST(manifest, rejects_only_internal_topics_and_repeated_acls) {
+  EXPECT_EQ(manifest_error("topics: [{name: __audit, allowReserved: true}]"), "no error");
+  EXPECT_THAT(manifest_error("topics: [{name: __consumer_offsets, allowReserved: true}]"), HasSubstr("is internal"));
+  const std::string acl = "acls:\n- &a {principal: a, operations: [read, write], topic: t}\n- ";
+  EXPECT_EQ(manifest_error(acl + "{<<: *a, operations: [write, read]}"), "no error");
+  EXPECT_THAT(manifest_error(acl + "*a"), HasSubstr("duplicate ACL"));
+}
+
 TEST(manifest_plan, registers_referenced_subjects_first) {
   const auto plan = plan_between("", R"(
 schemas: [{subject: a, file: a.avsc, references: [{name: Z, subject: z, version: 1}]}, {subject: z, file: z.avsc}])");

@@ -28,6 +28,20 @@ TEST(settings, warns_of_deleting_remote_records) {
   EXPECT_TRUE(can_lose_records({"jackdaw.remote.storage.delete.inherited", "false", "true"}));
 }
 
+TEST(settings, warns_of_a_shorter_undo_period_and_of_ending_backups) {
+  const setting_change risks[] = {
+      {"jackdaw.remote.storage.undo.ms", "1000", "0"},        {"jackdaw.remote.storage.restart.grace.ms", "1000", "0"},
+      {"jackdaw.log.remote.backup", "all", "compacted"},      {"jackdaw.remote.backup", "compacted", "none"},
+      {"remote.log.copy.disable", "false", "true"},           {"jackdaw.log.retention.from.arrival", "true", "false"},
+      {"jackdaw.log.write.caching", "false", "true"},         {"jackdaw.remote.storage.read.only.root", "root", ""},
+      {"jackdaw.remote.storage.dismissed.dispute", "", "key"}};
+  for (const auto& [key, safe, risky] : risks) {
+    EXPECT_TRUE(can_lose_records({key, safe, risky})) << key;
+    EXPECT_FALSE(can_lose_records({key, risky, safe})) << key;
+  }
+  EXPECT_TRUE(can_lose_records({"jackdaw.remote.storage.undo.ms", "1000", std::nullopt}));
+}
+
 TEST(settings, assumes_the_worst_of_an_unknown_value) {
   EXPECT_TRUE(can_lose_records({"retention.ms", "1000", std::nullopt}));
   EXPECT_TRUE(can_lose_records({"retention.ms", std::nullopt, "1000"}));

@@ -1,6 +1,17 @@
+{{/* The first command of each Job, so that an upgrade fails before it restarts a pod. */}}
+{{- define "jackdaw.requireImage" -}}
+# An older CLI prints its general help for an unknown command, and succeeds.
+if [[ $(jackdaw apply --help) != *--execute* ]]; then
+  echo 'This chart requires an image of Jackdaw 0.6.0 or later, because it runs "jackdaw apply".'
+  echo 'Update image.tag or image.reference, or use the chart of the same release as the image.'
+  exit 1
+fi
+{{- end }}
+
 {{/* The commands that run after every install, upgrade and rollback. Each is idempotent. */}}
 {{- define "jackdaw.provision" -}}
 {{- $count := int .Values.brokers.count -}}
+{{ include "jackdaw.requireImage" . }}
 cub kafka-ready {{ $count }} 240
 # A failed scale-in leaves brokers cordoned. prepare.sh has marked them, so that manual cordons remain.
 for id in {{ until $count | join " " }}; do
@@ -31,17 +42,22 @@ jackdaw apply /etc/jackdaw/config/{{ include "jackdaw.manifestFile" . }} --execu
 {{- range $key := list "min.insync.replicas" "jackdaw.self.healing.enable" "jackdaw.remote.storage.undo.ms" }}
 {{- with get $config $key }}{{ $_ := set $stored $key . }}{{ end }}
 {{- end }}
-{{- $topics := list }}
+{{- /* For a repeated topic, the first entry has the layout, and the last one wins for a config. */}}
+{{- $byName := dict }}
 {{- range .Values.topics }}
 {{- $topic := dict "name" .name "allowReserved" true "configs" (include "jackdaw.flatten" (list "" .config) | fromYaml) }}
 {{- with .partitions }}{{ $_ := set $topic "partitions" (int .) }}{{ end }}
 {{- with .replicationFactor }}{{ $_ := set $topic "replicationFactor" (int .) }}{{ end }}
-{{- $topics = append $topics $topic }}
+{{- $first := get $byName .name | default $topic }}
+{{- range $key, $value := $topic.configs }}{{ $_ := set $first.configs $key $value }}{{ end }}
+{{- $_ := set $byName .name $first }}
 {{- end }}
+{{- $topics := list }}
+{{- range $byName }}{{ $topics = append $topics . }}{{ end }}
 {{- $users := list }}
 {{- $acls := list }}
 {{- range $user := .Values.users }}
-{{- $users = append $users (dict "name" .name "passwordFile" (print "/etc/jackdaw/auth/" .name)) }}
+{{- $users = append $users (dict "name" .name "mechanisms" (list "SCRAM-SHA-512") "passwordFile" (print "/etc/jackdaw/auth/" .name)) }}
 {{- range .acls }}
 {{- $acl := dict "principal" $user.name }}
 {{- range $field, $value := . }}{{ if $value }}{{ $_ := set $acl $field $value }}{{ end }}{{ end }}
@@ -52,7 +68,7 @@ jackdaw apply /etc/jackdaw/config/{{ include "jackdaw.manifestFile" . }} --execu
 {{- end }}
 {{- end }}
 {{- $manifest := dict "cluster" (dict "configs" $stored) }}
-{{- range $section, $entries := dict "topics" $topics "users" $users "acls" (uniq $acls) }}
+{{- range $section, $entries := dict "topics" $topics "users" (uniq $users) "acls" (uniq $acls) }}
 {{- if $entries }}{{ $_ := set $manifest $section $entries }}{{ end }}
 {{- end }}
 {{- toYaml $manifest }}

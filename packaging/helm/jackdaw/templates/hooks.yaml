@@ -1,5 +1,6 @@
 {{- $count := toString .Values.brokers.count }}
-{{- $prepare := list "bash" "-c" (.Files.Get "files/prepare.sh" | replace "\r" "") "prepare.sh"
+{{- $script := print (include "jackdaw.requireImage" .) "\n" (.Files.Get "files/prepare.sh") | replace "\r" "" }}
+{{- $prepare := list "bash" "-c" $script "prepare.sh"
       $count (include "jackdaw.text" .Values.jobs.drainThrottle) (include "jackdaw.fixedValues" . | replace "$" "$$") }}
 {{- $provision := list "bash" "-ex" (print "/etc/jackdaw/config/" (include "jackdaw.provisionFile" .)) }}
 {{- $test := list "bash" "-c" (.Files.Get "files/test.sh" | replace "\r" "") "test.sh" $count }}
