@@ -8,6 +8,7 @@
 #include "jackdaw/protocol/frames.hpp"
 #include "jackdaw/protocol/statistics_parts.hpp"
 #include "metrics/walk_stretch.hpp"
+#include "query_limit.hpp"
 #include "statistics/catalog.hpp"
 #include "statistics/history.hpp"
 #include "statistics/usage.hpp"
@@ -176,15 +177,16 @@ void list_group_states(request_ptr r, std::optional<std::string_view> only) {
       });
 }
 
-void reject_statistics_query(request& r) {
+void reject_statistics_query(request& r, protocol::error_code error = protocol::error_code::invalid_request) {
   statistics_response response;
-  response.error_code = protocol::error_code::invalid_request;
+  response.error_code = error;
   r.respond(response);
 }
 
 }  // namespace
 
 bool asks_for_local_statistics(const request& r) {
+  if (has_too_many_requests_in_flight(r)) return true;
   statistics_request query;
   if (!r.peek(query) || (r.came_directly() && is_console_only_query(query))) return true;
   const statistics_part part{query.part};
@@ -196,6 +198,8 @@ void handle_describe_statistics(request_ptr r) {
   if (!r->decode(query)) return;
   if (query.stuck_after_ms < 0 || (r->came_directly() && is_console_only_query(query)))
     return reject_statistics_query(*r);
+  if (has_too_many_requests_in_flight(*r))
+    return reject_statistics_query(*r, protocol::error_code::throttling_quota_exceeded);
   auto& home = r->home();
   switch (statistics_part{query.part}) {
     case statistics_part::catalog:

@@ -7,7 +7,10 @@
 
 #include "entry/shard_calls.hpp"
 #include "handlers/handlers.hpp"
+#include "handlers/quota_section.hpp"
+#include "handlers/topics/large_metadata.hpp"
 #include "jackdaw/protocol/messages/broker_usage.hpp"
+#include "query_limit.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -156,11 +159,25 @@ usage_selection select_usage(const request& r, const protocol::usage_query& quer
 }  // namespace
 
 task<> respond_with_usage(request_ptr r, protocol::describe_cluster_response response, protocol::usage_query query) {
+  if (has_too_many_requests_in_flight(*r)) {
+    response.error_code = protocol::error_code::throttling_quota_exceeded;
+    response.error_message = r->keep("The connection has more than " + std::to_string(query_requests_in_flight_max) +
+                                     " requests in flight. Wait for their responses, and retry the usage query.");
+    co_return r->respond(response);
+  }
   const auto selection = select_usage(*r, query);
   // With many clients, the report is so large that `top` would list itself first.
   if (selection.has_clients) r->skip_activity();
-  const auto take = [selection](shard_state& there) { return take_usage_snapshot(there, selection); };
+  // The snapshots are copies of every shard's tables, so only a few may exist at a time.
+  const auto slot = co_await wait_for_metadata_slot(r->home());
+  if (r->client() == nullptr) co_return;
+  const auto take = [selection, payer = r->payer()](shard_state& there) {
+    const paid_time paid(there.quotas, payer);
+    return take_usage_snapshot(there, selection);
+  };
   const auto snapshots = co_await gather_from_shards(r->home(), take);
+  if (r->client() == nullptr) co_return;
+  const quota_section section(*r);
   usage_report report(*r, selection);
   for (const auto& snapshot : snapshots) {
     if (snapshot) report.add(*snapshot);

@@ -1,9 +1,11 @@
 #include "large_metadata.hpp"
 
 #include <chrono>
+#include <optional>
 
 #include "context/waits.hpp"
 #include "entry/shard_state.hpp"
+#include "handlers/quota_section.hpp"
 #include "jackdaw/protocol/frames.hpp"
 
 namespace jackdaw::broker {
@@ -41,12 +43,14 @@ task<budget_lease> wait_for_metadata_slot(shard_state& shard) {
 
 task<> respond_in_turns(request* r, protocol::metadata_response message, partition_filler fill) {
   const auto version = r->version();
+  std::optional<quota_section> section(std::in_place, *r);
   r->complete(message);
   // The encoded topics of this frame are replaced, and the bytes around them are kept.
   const auto outline = protocol::encode_response_frame(r->correlation(), message, version).bytes;
   const auto suffix = outline.end() - static_cast<std::ptrdiff_t>(metadata_suffix_bytes(version));
   auto prefix_end = suffix;
   std::vector<std::vector<std::byte>> parts(1);
+  section.reset();
   for (auto next = message.topics.begin(); next != message.topics.end();) {
     co_await next_turn(r->home());
     if (r->client() == nullptr) co_return;
@@ -60,6 +64,7 @@ task<> respond_in_turns(request* r, protocol::metadata_response message, partiti
       topic.encode(out, version);
     }
   }
+  section.emplace(*r);
   parts.front().assign(outline.begin(), prefix_end);
   parts.emplace_back(suffix, outline.end());
   r->respond_frame(join_frame(parts));

@@ -11,6 +11,7 @@
 #include "handlers/cluster_view.hpp"
 #include "handlers/handler_waits.hpp"
 #include "handlers/handlers.hpp"
+#include "handlers/quota_section.hpp"
 #include "internal_topics.hpp"
 #include "jackdaw/base/assert.hpp"
 #include "large_metadata.hpp"
@@ -179,10 +180,12 @@ bool has_large_response(const request& r, const metadata_request& asked) {
 task<> answer_large(request_ptr r) {
   const auto slot = co_await wait_for_metadata_slot(r->home());
   const auto* c = r->client();
+  std::optional<quota_section> section(std::in_place, *r);
   metadata_request asked;
   if (c == nullptr || !r->decode(asked)) co_return;
   metadata_answer a(*r, asked, c->info.listener);
   is_about_all(*r, asked) ? a.add_all() : a.add_asked();
+  section.reset();
   auto responding = respond_in_turns(r.get(), a.take_message(), [&a](auto& row) { a.add_partitions(row); });
   co_await std::move(responding);
 }
@@ -274,6 +277,7 @@ constexpr duration created_within = std::chrono::seconds(1);
 task<> create_and_answer(request_ptr r, std::vector<std::string> missing) {
   auto& shard = r->home();
   co_await wait_no_longer_than(shard, created_within, auto_create_topics(shard, asker_of(*r), std::move(missing)));
+  const quota_section section(*r);
   metadata_request asked;
   if (r->decode(asked)) answer(std::move(r), asked);
 }
@@ -282,6 +286,7 @@ void answer_when_led(request_ptr r, const metadata_request& asked);
 
 // Only the request itself can wait, so its message is decoded again afterwards.
 void read_again(request_ptr r) {
+  const quota_section section(*r);
   metadata_request asked;
   if (r->decode(asked)) answer_when_led(std::move(r), asked);
 }
@@ -309,6 +314,7 @@ task<> handle_metadata(request_ptr r) {
   const bool creates = names && wants_creation(*r, asked);
   auto& shard = r->home();
   co_await ensure_internal_topics(*r, names, creates);
+  const quota_section section(*r);
   if (!decode_again(*r, asked)) co_return;
   if (shard.image->brokers().size() <= 1) co_return answer_when_led(std::move(r), asked);
   const auto leaders = leaders_of(*shard.image, asked);
