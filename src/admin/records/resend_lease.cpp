@@ -20,6 +20,11 @@ std::optional<std::int64_t> take_lease_number(std::string_view& text, char termi
 
 }  // namespace
 
+// A holder whose clock is far ahead must not block other resends for that long.
+bool resend_lease::is_live(std::int64_t now_ms) const noexcept {
+  return expires_ms > now_ms && expires_ms - now_ms <= 3 * resend_writing_lease_ms;
+}
+
 resend_step_action decide_resend_step(const std::optional<resend_lease>& stored, const planned_resend_step& step,
                                       std::int64_t now_ms) noexcept {
   using enum resend_step_action;
@@ -27,12 +32,10 @@ resend_step_action decide_resend_step(const std::optional<resend_lease>& stored,
   // Only the same records can reuse the sequence numbers of a step that has started.
   if (is_own && step.end == stored->step_end && stored->is_writing) return retry;
   if (is_own && step.end <= stored->step_end) return repeat;
-  const auto left_ms = stored ? stored->expires_ms - now_ms : 0;
-  // A holder whose clock is far ahead must not block other resends for that long.
-  if (!is_own && left_ms > 0 && left_ms <= 3 * resend_writing_lease_ms) return wait;
+  if (!is_own && stored && stored->is_live(now_ms)) return wait;
   if (!stored && step.overlap == resend_overlap::some && !step.accepts_duplicates) return stop_unleased;
   if (step.overlap != resend_overlap::none) return replan;
-  if (is_own && left_ms > 2 * resend_lease_wait_ms) return write;
+  if (is_own && stored->expires_ms - now_ms > 2 * resend_lease_wait_ms) return write;
   return !is_own && stored && stored->is_writing && !step.accepts_duplicates ? stop_abandoned : acquire;
 }
 

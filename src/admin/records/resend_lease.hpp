@@ -29,6 +29,7 @@ struct resend_lease {
   resend_position step_end{partition_id{0}, offset{0}};  // of the last step that the holder started; steps ascend
   bool is_writing = false;                               // that step is not complete
 
+  bool is_live(std::int64_t now_ms) const noexcept;
   bool operator==(const resend_lease&) const = default;
 };
 

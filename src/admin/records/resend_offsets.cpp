@@ -86,13 +86,6 @@ void commit_resend_position(coordinators& directory, const resend_request& resen
     throw refused(group_named(group), code);
 }
 
-// Such a resend also covers the offsets without a record to resend, such as transaction markers.
-bool is_whole_partition_resend(const resend_request& request) {
-  const auto& search = request.search;
-  return request.selection.empty() && search.cursor.empty() && search.filter.is_empty() && !search.start.at &&
-         !search.start.timestamp;
-}
-
 void add_written_batch(resent_offsets& resent, const resend_request& request, const resend_state& state) {
   const auto& batch = state.batch;
   for (const offset at : batch.offsets) {
@@ -144,7 +137,21 @@ bool is_unwritten_topic(net::client& client, const std::string& name) {
                              [](const listed_offset& end) { return end.at == offset{0}; });
 }
 
+// The commit would race with the holder's commits, and could overwrite its progress or its lease.
+void reject_foreign_lease(coordinators& directory, const resend_request& request, const resend_state& state) {
+  auto stored = fetch_resent_offsets(directory, request, resend_lease_group(request), {resend_lease_partition});
+  const auto& lease = stored[resend_lease_partition].lease;
+  if (!lease || (state.writes && state.writes->producer == lease->holder)) return;
+  if (lease->is_live(wall_clock_ms())) throw failure(failure_kind::failed, "Another resend of this topic is running.");
+}
+
 }  // namespace
+
+bool is_whole_partition_resend(const resend_request& request) {
+  const auto& search = request.search;
+  return request.selection.empty() && search.cursor.empty() && search.filter.is_empty() && !search.start.at &&
+         !search.start.timestamp;
+}
 
 std::optional<std::string> exclude_resent_offsets(net::client& client, const resend_request& request,
                                                   std::vector<resend_range>& ranges) {
@@ -184,6 +191,7 @@ std::optional<std::string> commit_resent_offsets(net::client& client, const rese
   auto directory = resend_coordinators(client, request);
   const auto group = resend_group_of(request);
   const auto done = attempt([&] {
+    if (!request.skips_resent) reject_foreign_lease(directory, request, state);
     auto resent = fetch_resent_offsets(directory, request, group, {partition})[partition];
     add_written_batch(resent.offsets, request, state);
     commit_resend_position(directory, request, group, partition, std::move(resent));
@@ -225,6 +233,28 @@ bool resend_history::is_in_own_group(resend_position record) { return is_in(rese
 
 bool resend_history::is_in_other_group(resend_position record, const std::string& original_topic) {
   return is_in(resend_group_to(request_, request_.destination ? std::nullopt : std::optional(original_topic)), record);
+}
+
+const std::optional<std::string>& resend_history::check_original_topic(const std::string& topic) {
+  if (const auto checked = checked_topics_.find(topic); checked != checked_topics_.end()) return checked->second;
+  const auto is_unwritten = attempt([&] { return is_unwritten_topic(directory_.client(), topic); });
+  if (!is_unwritten) {
+    if (is_unwritten.error().status == failure_kind::unreachable) throw failure(is_unwritten.error());
+    return checked_topics_[topic] = is_unwritten.error().text;
+  }
+  if (*is_unwritten) {
+    throw usage("Topic '" + topic + "' has no records, but an earlier resend wrote records of this range to it. " +
+                "To resend them, " + std::string(include_resent_advice));
+  }
+  return checked_topics_[topic];
+}
+
+bool resend_history::has_progress() {
+  const auto topic = load_record_topic(directory_.client(), request_.search.topic);
+  std::set<partition_id> partitions;
+  for (std::int32_t i = 0; i < std::ssize(topic.partitions); ++i) partitions.emplace(i);
+  return std::ranges::any_of(fetch_resent_offsets(directory_, request_, resend_group_of(request_), partitions),
+                             [](const auto& entry) { return !entry.second.offsets.is_empty(); });
 }
 
 resend_lease_store::resend_lease_store(net::client& client, const resend_request& request)

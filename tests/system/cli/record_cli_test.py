@@ -206,6 +206,32 @@ class Records(unittest.TestCase):
         self.jackdaw('topic', 'create', other, '-p', '1')
         self.assertIn('has no records', self.jackdaw('record', 'resend', self.topic, '--yes', '--to', other, status=USAGE).stderr)
 
+    def test_a_resend_does_not_skip_the_records_of_a_recreated_original_topic(self):
+        for first, second in (((), ('--to', self.copy)), (('--to', self.copy), ())):
+            queue = f'{self.topic}-{len(first)}'
+            self.jackdaw('topic', 'create', queue, '-p', '1')
+            self.jackdaw('produce', queue, '-H', f'dead-letter-topic={self.copy}', text='a\nb\n')
+            resend = ('record', 'resend', queue, '--yes')
+            self.jackdaw(*resend, *first)
+            self.jackdaw('topic', 'delete', self.copy, '--yes')
+            self.assertIn(self.copy, self.jackdaw(*resend, *second, status=FAILED).stderr)
+            self.jackdaw('topic', 'create', self.copy, '-p', '1')
+            self.assertIn('has no records', self.jackdaw(*resend, *second, status=USAGE).stderr)
+            self.jackdaw(*resend, *second, '--include-resent')
+            self.assertEqual([row['value'] for row in self.contents(self.copy)], ['a', 'b'])
+
+    def test_a_resend_of_a_finished_queue_warns_about_unsendable_records(self):
+        resend = ('record', 'resend', self.topic, '--yes')
+        self.jackdaw('produce', self.topic, '-v', 'no headers')
+        self.assertIn('none of the records', self.jackdaw(*resend, status=FAILED).stderr)
+        self.jackdaw('produce', self.topic, '-H', f'dead-letter-topic={self.copy}', '-v', 'a')
+        self.jackdaw(*resend, status=FAILED)
+        self.jackdaw('produce', self.topic, '-v', 'no headers')
+        for _ in range(2):
+            self.assertIn('Cannot resend 1 remaining record, starting at offset 2', self.jackdaw(*resend).stderr)
+        self.jackdaw(*resend, '--record', '0:2', status=FAILED)
+        self.assertEqual([row['value'] for row in self.contents(self.copy)], ['a'])
+
     def test_a_resend_rejects_conditions_that_would_select_everything(self):
         self.jackdaw('produce', self.topic, '-v', '{"status": "PAID"}')
         for condition in ('value.status != PAID, REFUNDED', 'value.staus != PAID'):

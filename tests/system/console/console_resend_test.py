@@ -217,12 +217,23 @@ class Resend(unittest.TestCase):
         self.assertIsNone(self.step('slow.dlq', body, step['next_token'])['next_token'])
         self.assertEqual(self.values('slow'), list('ab'))
 
-    def test_a_running_resend_skips_a_record_that_is_resent_alone(self):
+    def test_a_planned_resend_skips_a_record_that_is_resent_alone(self):
         body = {**self.queue('alone', 'abcd'), 'records_per_second': 2}
-        token = self.step('alone.dlq', body, self.step('alone.dlq', body)['next_token'])['next_token']
+        token = self.step('alone.dlq', body)['next_token']
         self.api.post('/topics/alone.dlq/records/0/3/resend', {'topic': 'alone'})
         self.finish('alone.dlq', body, token)
-        self.assertEqual(self.values('alone'), list('abdc'))
+        self.assertEqual(self.values('alone'), list('dabc'))
+
+    def test_a_resend_without_the_lease_commits_nothing_while_another_holds_it(self):
+        body = self.queue('leased', ['a', 'x' * 2000, 'b', 'c'], [('max.message.bytes', '1000')])
+        token = self.step('leased.dlq', body)['next_token']
+        self.assertTrue(self.step('leased.dlq', body, token)['next_token'])   # the rejected record keeps the step open
+        single = self.api.post('/topics/leased.dlq/records/0/0/resend', {'topic': 'leased'})
+        steps = self.finish('leased.dlq', {**body, 'search': {'offset': 3}, 'skip_resent': False})
+        for notices in (single['warning'], steps[-1]['notices']):
+            self.assertIn('Cannot commit the progress', str(notices))
+        preview = self.api.post('/topics/leased.dlq/resend/preview', {'search': {}})
+        self.assertEqual(preview['total_offsets'], 4)
 
     def test_resends_with_and_without_a_destination_share_their_progress(self):
         original = self.queue('both', 'abcd')
