@@ -70,18 +70,6 @@ test('resends a selection, then the rest, then nothing', async ({ page, ui, clus
   expect(await valuesOf(cluster, 'partly')).toEqual(numbered(3));
 });
 
-test('a finished queue warns about a last record without dead-letter headers', async ({ page, ui, cluster }) => {
-  await createQueue(cluster, 'finished', ['a']);
-  await cluster.cli('record resend finished.dlq --yes');
-  await cluster.api('POST', 'topics/finished.dlq/records', { value: 'no headers' });
-  await ui.open('#/topics/finished.dlq/records');
-  await click(page, 'More');
-  await page.getByText('Resend all records').click();
-  await click(dialogOf(page), 'Preview');
-  await expect(dialogOf(page)).toContainText('No records are left to resend.');
-  await expect(dialogOf(page)).toContainText('Cannot resend 1 remaining record');
-});
-
 test('skips a record that was returned to the target topic as its original topic', async ({ page, ui, cluster }) => {
   await createQueue(cluster, 'mixed', numbered(3));
   await ui.open('#/topics/mixed.dlq/records');

@@ -2,7 +2,6 @@
 // records even if the search would now find others.
 #include <deque>
 
-#include "jackdaw/base/counted.hpp"
 #include "offset_reader.hpp"
 #include "record_requests.hpp"
 #include "resend_offsets.hpp"
@@ -59,15 +58,6 @@ std::string abandoned_step_reason(const std::string& topic, resend_position end)
          ", so it may have written those records. If possible, resume that resend first.";
 }
 
-std::string unsendable_records_notice(const std::string& topic, const std::vector<unsent_records>& ranges) {
-  std::uint64_t count = 0;
-  for (const auto& range : ranges) count += static_cast<std::uint64_t>(range.last - range.first + 1);
-  const auto& first = ranges.front();
-  return "Cannot resend " + counted(count, "remaining record") + ", starting at offset " +
-         std::to_string(first.first.value()) + " of " + record_partition_name(topic, first.partition) + ": " +
-         first.reason;
-}
-
 class resend_call {
  public:
   resend_call(net::client& client, resend_request request, record_memory& memory);
@@ -85,7 +75,6 @@ class resend_call {
   resend_candidates find_candidates(std::size_t limit);
   void survey(std::size_t limit, const record_taker& take);
   bool can_survey() const;
-  bool has_only_unsendable_remainder();
   resend_copies copy_batch();
   resend_overlap overlap_of(const resend_copies& copies);
   resend_step_action claim_step(const resend_copies& copies, resend_progress& out);
@@ -101,7 +90,6 @@ class resend_call {
     if (notice) gaps_.notices.push_back(std::move(*notice));
   }
   void note_unsent(partition_id partition, offset at) {
-    has_retriable_records_ = true;
     if (state_.writes) state_.note_unsent({partition, at});
   }
   wanted_offsets wanted(partition_id partition, std::span<const offset> offsets) const {
@@ -117,7 +105,6 @@ class resend_call {
   std::vector<unsent_records> skipped_;
   resend_search_gaps gaps_;
   bool has_skipped_other_group_ = false;
-  bool has_retriable_records_ = false;                   // this call left out a record that a later resend could write
   std::optional<net::client::clock::time_point> until_;  // set by the first survey, so that each call has one
 };
 
@@ -257,12 +244,6 @@ bool resend_call::can_survey() const {
          (!until_ || net::client::clock::now() < *until_);
 }
 
-// Whether the topic was resent before, and no later resend could write the records that this call has skipped.
-bool resend_call::has_only_unsendable_remainder() {
-  return !skipped_.empty() && !has_retriable_records_ && request_.skips_resent && is_whole_partition_resend(request_) &&
-         (has_skipped_other_group_ || history_.has_progress());
-}
-
 // Otherwise, the next phase could skip a batch for lack of memory that is no longer in use.
 void resend_call::release_memory() {
   using enum record_memory::purpose;
@@ -308,9 +289,6 @@ resend_preview resend_call::preview() {
     out.destinations.push_back(std::move(destination));
   }
   for (const auto& name : hashed_topics) add_notice(check_key_hash(client_, name, memory_).warning);
-  // Callers fail if a preview has only skipped records, but a finished queue is not a failure.
-  if (destinations.empty() && has_only_unsendable_remainder())
-    add_notice(unsendable_records_notice(request_.search.topic, std::exchange(skipped_, {})));
   report_gaps(out);
   out.skipped = std::move(skipped_);
   if (!state_.ranges.empty()) out.next_token = encode_resend_state(state_);

@@ -86,6 +86,13 @@ void commit_resend_position(coordinators& directory, const resend_request& resen
     throw refused(group_named(group), code);
 }
 
+// Such a resend also covers the offsets without a record to resend, such as transaction markers.
+bool is_whole_partition_resend(const resend_request& request) {
+  const auto& search = request.search;
+  return request.selection.empty() && search.cursor.empty() && search.filter.is_empty() && !search.start.at &&
+         !search.start.timestamp;
+}
+
 void add_written_batch(resent_offsets& resent, const resend_request& request, const resend_state& state) {
   const auto& batch = state.batch;
   for (const offset at : batch.offsets) {
@@ -146,12 +153,6 @@ void reject_foreign_lease(coordinators& directory, const resend_request& request
 }
 
 }  // namespace
-
-bool is_whole_partition_resend(const resend_request& request) {
-  const auto& search = request.search;
-  return request.selection.empty() && search.cursor.empty() && search.filter.is_empty() && !search.start.at &&
-         !search.start.timestamp;
-}
 
 std::optional<std::string> exclude_resent_offsets(net::client& client, const resend_request& request,
                                                   std::vector<resend_range>& ranges) {
@@ -243,18 +244,11 @@ const std::optional<std::string>& resend_history::check_original_topic(const std
     return checked_topics_[topic] = is_unwritten.error().text;
   }
   if (*is_unwritten) {
-    throw usage("Topic '" + topic + "' has no records, but an earlier resend wrote records of this range to it. " +
-                "To resend them, " + std::string(include_resent_advice));
+    return checked_topics_[topic] = "Topic '" + topic +
+                                    "' has no records, but an earlier resend wrote this record to it. " +
+                                    "To resend it, select only such records, and " + std::string(include_resent_advice);
   }
   return checked_topics_[topic];
-}
-
-bool resend_history::has_progress() {
-  const auto topic = load_record_topic(directory_.client(), request_.search.topic);
-  std::set<partition_id> partitions;
-  for (std::int32_t i = 0; i < std::ssize(topic.partitions); ++i) partitions.emplace(i);
-  return std::ranges::any_of(fetch_resent_offsets(directory_, request_, resend_group_of(request_), partitions),
-                             [](const auto& entry) { return !entry.second.offsets.is_empty(); });
 }
 
 resend_lease_store::resend_lease_store(net::client& client, const resend_request& request)

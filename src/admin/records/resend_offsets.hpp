@@ -14,8 +14,6 @@ inline constexpr std::string_view include_resent_advice = "pass --include-resent
 // notice about any overlap.
 std::optional<std::string> exclude_resent_offsets(net::client& client, const resend_request& request,
                                                   std::vector<resend_range>& ranges);
-// Such a resend also covers the offsets without a record to resend, such as transaction markers.
-bool is_whole_partition_resend(const resend_request& request);
 // Call it when `state.batch` is written. A failure is thrown with `skips_resent`, and is otherwise returned as a
 // notice. Without `skips_resent`, it commits nothing while another resend holds the lease.
 std::optional<std::string> commit_resent_offsets(net::client& client, const resend_request& request,
@@ -31,11 +29,9 @@ class resend_history {
   bool is_in_own_group(resend_position record);
   // A record reaches its original topic with or without an explicit destination, and each way has its own group.
   bool is_in_other_group(resend_position record, const std::string& original_topic);
-  // Call it before skipping a record because of is_in_other_group. Throws if the topic has never had a record, and
-  // returns the reason if it is deleted or not authorized.
+  // Call it before skipping a record because of is_in_other_group. Returns the problem if the topic has never had a
+  // record, is deleted or is not authorized.
   const std::optional<std::string>& check_original_topic(const std::string& topic);
-  // In the resend's own group, for any partition.
-  bool has_progress();
   // The other groups that the caller is not authorized to read.
   const std::set<std::string>& denied_groups() const noexcept { return denied_groups_; }
 

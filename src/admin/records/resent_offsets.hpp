@@ -32,7 +32,6 @@ class resent_offsets {
   // Some offsets in this range were resent, but their list did not fit into the metadata.
   std::optional<range> unknown() const noexcept { return unknown_; }
 
-  bool is_empty() const noexcept { return committed_ == offset{0} && ranges_.empty() && !unknown_; }
   offset committed() const noexcept { return committed_; }
   // Moves the oldest ranges to `unknown` until the result fits.
   std::string fit_metadata(std::size_t bytes_max = resent_metadata_bytes_max);

@@ -216,20 +216,16 @@ class Records(unittest.TestCase):
             self.jackdaw('topic', 'delete', self.copy, '--yes')
             self.assertIn(self.copy, self.jackdaw(*resend, *second, status=FAILED).stderr)
             self.jackdaw('topic', 'create', self.copy, '-p', '1')
-            self.assertIn('has no records', self.jackdaw(*resend, *second, status=USAGE).stderr)
+            self.assertIn('has no records', self.jackdaw(*resend, *second, status=FAILED).stderr)
             self.jackdaw(*resend, *second, '--include-resent')
             self.assertEqual([row['value'] for row in self.contents(self.copy)], ['a', 'b'])
 
-    def test_a_resend_of_a_finished_queue_warns_about_unsendable_records(self):
+    def test_a_resend_fails_if_new_records_cannot_be_resent(self):
         resend = ('record', 'resend', self.topic, '--yes')
+        self.jackdaw('produce', self.topic, '-H', f'dead-letter-topic={self.copy}', '-v', 'a')
+        self.jackdaw(*resend)
         self.jackdaw('produce', self.topic, '-v', 'no headers')
         self.assertIn('none of the records', self.jackdaw(*resend, status=FAILED).stderr)
-        self.jackdaw('produce', self.topic, '-H', f'dead-letter-topic={self.copy}', '-v', 'a')
-        self.jackdaw(*resend, status=FAILED)
-        self.jackdaw('produce', self.topic, '-v', 'no headers')
-        for _ in range(2):
-            self.assertIn('Cannot resend 1 remaining record, starting at offset 2', self.jackdaw(*resend).stderr)
-        self.jackdaw(*resend, '--record', '0:2', status=FAILED)
         self.assertEqual([row['value'] for row in self.contents(self.copy)], ['a'])
 
     def test_a_resend_rejects_conditions_that_would_select_everything(self):
