@@ -213,7 +213,7 @@ produced_record post_resend(api_call& call, const admin::record_address& source,
     }
   }
   admin::record_memory memory(call.reserve, call.memory_limit);
-  admin::resend_target target = body;
+  auto target = static_cast<const admin::resend_target&>(body);
   target.commits_progress = true;
   return acknowledged_record([&] { return admin::resend_record(call.client, source, target, memory, edits); });
 }
