@@ -66,6 +66,15 @@ void check_unclean_election(check_evidence& e) {
   }
 }
 
+void check_write_caching(check_evidence& e) {
+  e.expect_broker_config("jackdaw.log.write.caching", "false");
+  for (const auto& topic : e.facts().topics) {
+    const auto* configs = e.known(topic_subject(topic), topic.configs);
+    if (configs != nullptr && config_text_of(*configs, "jackdaw.write.caching") == "true")
+      e.violation(topic_subject(topic), "jackdaw.write.caching=true");
+  }
+}
+
 void check_deletion_protection(check_evidence& e) { e.expect_broker_config(default_protection_key, "true"); }
 
 void check_undo_period(check_evidence& e) {
@@ -123,6 +132,8 @@ constexpr production_check durability_table[] = {
      "run `jackdaw config set topic TOPIC min.insync.replicas=2`"},
     {"unclean_leader_election", check_unclean_election, "Unclean leader election is disabled",
      "set `unclean.leader.election.enable=false`, because an unclean election can lose acknowledged records"},
+    {"write_caching", check_write_caching, "Records are on disk before they are acknowledged",
+     "remove `jackdaw.log.write.caching` and `jackdaw.write.caching`, because a power failure can lose cached records"},
     {"deletion_protection", check_deletion_protection, "Topics are protected against deletion by default",
      "run `jackdaw config set broker default jackdaw.log.deletion.protection=true`"},
     {"undo_period", check_undo_period, "The object store retains deleted records for at least a day",

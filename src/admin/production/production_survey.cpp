@@ -77,7 +77,8 @@ void survey_topic_configs(net::client& client, std::span<production_topic> topic
   std::vector<std::string> names;
   for (const auto& topic : topics) names.push_back(topic.name);
   const auto response = attempt([&] {
-    return describe_topic_configs(client, names, {"min.insync.replicas", "unclean.leader.election.enable"});
+    return describe_topic_configs(client, names,
+                                  {"min.insync.replicas", "unclean.leader.election.enable", "jackdaw.write.caching"});
   });
   for (auto& topic : topics) topic.configs.error = response ? "no configs were returned" : response.error().reason();
   if (!response) return;

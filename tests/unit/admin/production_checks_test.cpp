@@ -132,6 +132,8 @@ std::vector<production_case> config_cases() {
       {"min_insync_replicas", on_orders({{"min.insync.replicas", "3"}}), "blocks writes"},
       {"unclean_leader_election", on_orders({{"unclean.leader.election.enable", "true"}}), "(topic orders)"},
       {"unclean_leader_election", on_broker_2({{"unclean.leader.election.enable", "true"}}), "(broker 2)"},
+      {"write_caching", on_orders({{"jackdaw.write.caching", "true"}}), "(topic orders)"},
+      {"write_caching", on_broker_2({{"jackdaw.log.write.caching", "true"}}), "(broker 2)"},
       {"deletion_protection", on_broker_2({{"jackdaw.log.deletion.protection", "false"}}), "protection=false"},
       {"undo_period", on_broker_2({{"jackdaw.remote.storage.url", "s3://bucket"}}), "undo.ms=0"},
       {"log_directories", on_broker_2({{"log.dirs", "/data,more"}}), "more is a relative path"},
