@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 4.4)
-project(jackdaw VERSION 0.5.0 LANGUAGES CXX)
+project(jackdaw VERSION 0.6.0 LANGUAGES CXX)
 
 option(JACKDAW_TESTS "Configure the tests (needs GoogleTest and RapidCheck)" ON)
 option(JACKDAW_BENCHMARKS "Configure the benchmarks (needs Google Benchmark and librdkafka)" ON)
