@@ -4,17 +4,13 @@
 
 #include "check_evidence.hpp"
 
+#include "jackdaw/base/text.hpp"
+
 namespace jackdaw::admin {
 namespace {
 
-std::string_view trim_config_item(std::string_view text) {
-  const auto first = text.find_first_not_of(" \t");
-  if (first == std::string_view::npos) return {};
-  return text.substr(first, text.find_last_not_of(" \t") - first + 1);
-}
-
 std::string normalized_listener_name(std::string_view text) {
-  std::string name(trim_config_item(text));
+  std::string name(trim(text, " \t"));
   for (char& c : name) {
     if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
   }
@@ -27,7 +23,7 @@ std::vector<std::string_view> config_items(std::string_view list) {
   std::vector<std::string_view> items;
   while (!list.empty()) {
     const auto end = std::min(list.find(','), list.size());
-    if (const auto item = trim_config_item(list.substr(0, end)); !item.empty()) items.push_back(item);
+    if (const auto item = trim(list.substr(0, end), " \t"); !item.empty()) items.push_back(item);
     list.remove_prefix(std::min(end + 1, list.size()));
   }
   return items;

@@ -4,6 +4,7 @@
 #include <tuple>
 
 #include "jackdaw/admin/usage_advice.hpp"
+#include "jackdaw/protocol/frames.hpp"
 #include "jackdaw/protocol/messages/broker_usage.hpp"
 #include "jackdaw/protocol/messages/describe_cluster.hpp"
 #include "jackdaw/protocol/messages/usage_query.hpp"
@@ -136,9 +137,7 @@ cluster_usage read_usage(net::client& client, const usage_scope& scope) {
   query.include_clients = scope.clients;
   query.include_last_use = scope.last_use;
   for (const auto& topic : scope.topics) query.topics.emplace_back(topic);
-  std::vector<std::byte> encoded(query.encoded_size(0));
-  protocol::writer out{std::span(encoded)};
-  query.encode(out, 0);
+  const auto encoded = protocol::encode_message(query, 0);
   protocol::describe_cluster_request request;
   request.unknown_tags.add({protocol::usage_tag, encoded});
   const auto make = [&request](broker_id, std::int16_t) { return request; };

@@ -4,16 +4,12 @@
 #include <bit>
 #include <tuple>
 
+#include "jackdaw/base/utf8.hpp"
+
 namespace jackdaw::broker {
 namespace {
 
 constexpr std::size_t software_bytes_max = 64;
-
-std::string_view utf8_prefix(std::string_view text, std::size_t max_bytes) noexcept {
-  if (text.size() <= max_bytes) return text;
-  while (max_bytes > 0 && (static_cast<unsigned char>(text[max_bytes]) & 0xc0) == 0x80) --max_bytes;
-  return text.substr(0, max_bytes);
-}
 
 std::size_t hash_usage_key(const usage_key& key) noexcept {
   const std::hash<std::string_view> hash;

@@ -9,6 +9,7 @@
 #include "handlers/handlers.hpp"
 #include "handlers/quota_section.hpp"
 #include "handlers/topics/large_metadata.hpp"
+#include "jackdaw/protocol/frames.hpp"
 #include "jackdaw/protocol/messages/broker_usage.hpp"
 #include "query_limit.hpp"
 
@@ -185,9 +186,7 @@ task<> respond_with_usage(request_ptr r, protocol::describe_cluster_response res
   auto message = report.finish();
   message.is_complete = std::ranges::all_of(snapshots, [](const auto& s) { return s.has_value(); });
   message.are_clients_denied = query.include_clients && !selection.has_clients;
-  std::vector<std::byte> encoded(message.encoded_size(0));
-  protocol::writer out{std::span(encoded)};
-  message.encode(out, 0);
+  const auto encoded = protocol::encode_message(message, 0);
   response.unknown_tags.add({protocol::usage_tag, encoded});
   r->respond(response);
 }
