@@ -29,7 +29,7 @@ jobs:
       - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
-      # A cold run takes about 50 minutes on two slow cores. This timeout leaves time to save the cache, and stops the
+      # A cold run takes about 65 minutes on two slow cores. This timeout leaves time to save the cache, and stops the
       # compilers that write to it.
       - run: timeout --verbose --kill-after=1m 150m .ci/run
       - if: always()

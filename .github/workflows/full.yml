@@ -30,8 +30,8 @@ jobs:
       options: --init --privileged  # the network partition and full disk tests create namespaces
     env:
       JACKDAW_REQUIRE_NAMESPACES: 1  # those tests fail instead of skipping
-      # The other stages build the release preset, as CI does. A cache for each would evict the useful ones.
-      CACHE: ${{ contains(fromJSON('["quick", "asan", "tsan", "fuzz"]'), matrix.stage) && matrix.stage || 'ci' }}
+      # The other stages build the same presets as CI. A cache for each would evict the useful ones.
+      CACHE: ${{ contains(fromJSON('["asan", "tsan", "fuzz"]'), matrix.stage) && matrix.stage || 'ci' }}
     timeout-minutes: 200
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git zstd
