@@ -7,6 +7,8 @@ from support import api, inventory
 from support.restores import cli
 
 BUCKETS = pathlib.Path(__file__).resolve().parents[1] / 'buckets'
+# The recorded offsets must not expire, and the compacted topic must keep its overwritten records.
+KEEP_EVERYTHING = ('offsets.retention.minutes=2147483647', 'log.cleaner.min.compaction.lag.ms=9000000000000')
 
 
 def read_contents(client: api.Connection) -> dict[str, Any]:

@@ -7,6 +7,7 @@ import tarfile
 import time
 import unittest
 
+from probes import PROBE_SETTINGS, run_probes
 from support import api, inventory
 
 from support.broker import Broker
@@ -51,7 +52,8 @@ class OlderData(unittest.TestCase):
 
     def open(self, archive):
         told = json.loads(archive.with_name(archive.name.replace('.tar.xz', '.json')).read_text())
-        broker = Broker(SETTINGS)
+        probes = told.pop('probes', {})
+        broker = Broker((*SETTINGS, *PROBE_SETTINGS) if probes else SETTINGS)
         self.addCleanup(broker.__exit__)
         with tarfile.open(archive) as packed:
             packed.extractall(broker.folder)
@@ -60,6 +62,7 @@ class OlderData(unittest.TestCase):
             with api.Connection(broker.port) as client:
                 end_of_transactions(client)
                 self.compare(told, inventory.everything(client))
+            self.assertEqual(run_probes(broker, list(probes)), probes)
             self.assertEqual(broker.stop(), 0, broker.output())
 
     def test_what_each_release_left_is_whole(self):
