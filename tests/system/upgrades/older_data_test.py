@@ -30,9 +30,10 @@ class OlderData(unittest.TestCase):
         if told['stable'] < told['end']:   # a transaction was open, and is aborted now
             markers = found['batches'][len(told['batches']):]
             self.assertEqual([found['stable'], found['end']], [told['end'] + len(markers)] * 2, name)
-            self.assertEqual(len(markers), 1, name)
+            # The leader also writes the marker if the coordinator's is late.
+            self.assertIn([last - base for base, last, *_ in markers], ([0], [0, 0]), name)
             self.assertEqual(len(found['aborted']), len(told['aborted']) + 1, name)
-            found = found | {key: told[key] for key in ('stable', 'end', 'aborted')} | {'batches': found['batches'][:-1]}
+            found = found | {key: told[key] for key in ('stable', 'end', 'aborted')} | {'batches': found['batches'][:-len(markers)]}
         if 'records' in told:   # one more cleaning may have taken records with a later one of their key
             newest = {key: (offset, value) for offset, key, value in told['records']}
             self.assertEqual({key: (offset, value) for offset, key, value in found['records']}, newest, name)
