@@ -38,7 +38,7 @@ class Selection(unittest.TestCase):
         listed = {line.split()[0] for line in bench('list').stdout.splitlines()}
         self.assertLessEqual({*scripts, *scenarios.SCENARIOS, 'stop-leader', 'produce-1k', 'share-groups'}, listed)
         self.assertEqual(set(load('run').plan(['all', '--rounds', '1'])), scripts)
-        manual = (BENCH.parent / 'docs/benchmarks.md').read_text()
+        manual = (BENCH.parent / 'docs/development/benchmarking.md').read_text()
         self.assertEqual([name for name in listed if f'`{name}`' not in manual], [])
 
     def test_routes_scenarios_and_options_to_scripts(self):
