@@ -8,7 +8,7 @@ from collections.abc import Iterable, Sequence
 from support.broker import Broker
 from support.links import OneNode, ThreeNodes
 from power_clients import VALUE
-from power_volumes import Volume
+from power_volumes import Volume, cut_power
 from support.waiting import wait_for
 
 DIRECTORIES = 'ab'
@@ -52,14 +52,7 @@ class Cluster(contextlib.ExitStack):
     def cut_power(self, nodes: Sequence[int]) -> None:
         """Afterwards, the volumes are mounted again."""
         self.check_running()
-        self.send_signal(nodes, signal.SIGSTOP)
-        for volume in self.volumes_of(nodes):
-            volume.discard_cache()
-        for process in self.processes(nodes):
-            process.kill()
-        for volume in self.volumes_of(nodes):
-            volume.unmount()
-            volume.mount()
+        cut_power(self.processes(nodes), self.volumes_of(nodes))
 
     def launch(self, nodes: Sequence[int]) -> None:
         for process in self.processes(nodes):

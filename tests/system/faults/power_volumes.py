@@ -2,8 +2,14 @@
 import fcntl
 import os
 import pathlib
+import signal
 import struct
 import subprocess
+import sys
+from collections.abc import Callable, Sequence
+
+from support import namespaces
+from support.broker import Broker
 
 MKFS = {'ext4': ('mkfs.ext4', '-q', '-b', '4096'), 'xfs': ('mkfs.xfs', '-q')}
 FS_IOC_SHUTDOWN, NOLOGFLUSH = 0x8004587d, 2   # the same for ext4 and XFS
@@ -42,3 +48,28 @@ class Volume:
         descriptor = os.open(self.path, os.O_RDONLY)
         fcntl.ioctl(descriptor, FS_IOC_SHUTDOWN, struct.pack('I', NOLOGFLUSH))
         os.close(descriptor)
+
+
+def cut_power(processes: Sequence[Broker], volumes: Sequence[Volume], before_kill: Callable[[], None] = lambda: None) -> None:
+    """Afterwards, the volumes are mounted again. No other mount namespace may have them, or they stay shut down."""
+    for process in processes:
+        process.process.send_signal(signal.SIGSTOP)
+    for volume in volumes:
+        volume.discard_cache()
+    before_kill()
+    for process in processes:
+        process.kill()
+    for volume in volumes:
+        volume.unmount()
+        volume.mount()
+
+
+def enter_mount_namespace() -> None:
+    """Restarts the script in its own mount namespace, so that no mount outlives it. Exits with 77 without root or loop devices."""
+    if 'JACKDAW_OWN_MOUNTS' in os.environ:
+        return
+    if not os.path.exists('/dev/loop-control') or subprocess.run(['unshare', '-m', 'true'], check=False).returncode:
+        print(namespaces.skip_reason('Skipped: this test needs root and loop devices'))
+        sys.exit(77)
+    os.execvpe('unshare', ['unshare', '-m', sys.executable, *sys.argv],
+               os.environ | {'JACKDAW_OWN_MOUNTS': '1', 'PATH': f'{os.environ["PATH"]}:/usr/sbin'})

@@ -56,7 +56,7 @@ class Faults(contextlib.ExitStack):
 
     @contextlib.contextmanager
     def inject(self, fault: str, cluster: Cluster, roles: Roles) -> Iterator[None]:
-        others = [roles.peer, roles.witness, network.CLIENTS]
+        others = [host for host in (*self.net.nodes, network.CLIENTS) if host != roles.sick]
         with contextlib.ExitStack() as repair:
             repair.callback(self.net.mend)
             match fault:
