@@ -1,17 +1,19 @@
 """The clusters of tests/system/faults/combined_features: three nodes with TLS, SCRAM, ACLs and the audit log on every listener."""
+import collections
 import json
+import os
 import pathlib
 import re
 import ssl
 import subprocess
+import time
 from collections.abc import Iterable
 
-from support import api, audit_records
+from support import api, audit_records, sick_faults
 from history_clients import Settings
 from support.links import AUTHORIZER, TIMEOUT_S, Site
 from support.scram import authenticate_with_scram
-from support.sites import MECHANISM, SiteNetwork, StretchedCluster
-from support.small_disks import SmallDisks
+from support.sites import MECHANISM, StretchedCluster
 from support.three_nodes import NODES
 from support.tiered import EARLIEST_LOCAL
 
@@ -24,6 +26,8 @@ SETTINGS = ('listener.security.protocol.map=CLIENTS:SASL_SSL,BROKERS:SASL_SSL,CO
             f'jackdaw.remote.storage.cache.bytes={16 << 20}', 'auto.create.topics.enable=false',
             # After a restart, librdkafka can hang until one of its connections closes: docs/clients.md.
             'connections.max.idle.ms=30000')
+AUDIT_SYNC_S = 3   # docs/security/audit.md allows a power failure to lose 1.1 s of records. The rest is a margin for a busy machine.
+EXCLUSION_MIN_S, EXCLUSION_MAX_S = 10, 320
 
 
 def password(user: str) -> str:
@@ -38,6 +42,9 @@ class AuditLog:
         self.positions: dict[str, int] = {}   # by file name
         self.sequences: dict[str, int] = {}   # the last one, by series
         self.denials: set[tuple[str, str]] = set()   # the client IDs and operations of the denied user
+        self.last_lines: dict[str, tuple[pathlib.Path, bytes]] = {}   # by series
+        self.missing_unclean_stops: set[str] = set()   # series
+        self.read_at = 0.0
 
     def read(self) -> None:
         """docs/security/audit.md, "Files": each line is an OCSF record, and sequence numbers are consecutive across restarts."""
@@ -52,16 +59,32 @@ class AuditLog:
             self.positions[path.name] = self.positions.get(path.name, 0) + len(complete)
             for line in complete.splitlines():
                 self.add(path, line.decode())
+        self.read_at = time.monotonic()
+
+    def wait_until_durable(self) -> None:
+        """Afterwards, a power failure may lose only records that read() has not seen. The node reuses their sequence numbers."""
+        time.sleep(max(0, self.read_at + AUDIT_SYNC_S - time.monotonic()))
+
+    def verify_power_failure(self) -> None:
+        """docs/security/audit.md, "Floods and disk failures". Call before the node starts again."""
+        for path, line in self.last_lines.values():
+            assert path.read_bytes()[:self.positions[path.name]].endswith(line), \
+                f'A power failure lost an audit record older than {AUDIT_SYNC_S} s from {path}: {line.decode()}'
+        self.read()
+        self.missing_unclean_stops = {'changes', 'activity'}
 
     def add(self, path: pathlib.Path, line: str) -> None:
         try:
-            record, sequence = audit_records.parse(line), json.loads(line)['metadata']['sequence']
+            record, metadata = audit_records.parse(line), json.loads(line)['metadata']
+            sequence, operation = metadata['sequence'], metadata['event_code']
         except (AssertionError, KeyError, ValueError) as error:
             raise AssertionError(f'Invalid audit record in {path}: {line}') from error
         series = path.name.partition('-')[0]
         previous = self.sequences.get(series, sequence - 1)
         assert sequence == previous + 1, f'Audit sequence {sequence} follows {previous} in {path}'
-        self.sequences[series] = sequence
+        self.sequences[series], self.last_lines[series] = sequence, (path, f'{line}\n'.encode())
+        if operation == 'UncleanStop':
+            self.missing_unclean_stops.discard(series)
         if record and record.principal == f'User:{DENIED}' and record.operation in ('Fetch', 'Produce'):
             assert record.result != 'success', f'The audit log shows that the denied user was served: {line}'
             if record.result == 'denied':
@@ -69,25 +92,29 @@ class AuditLog:
 
 
 class SecuredCluster(Site, StretchedCluster):
-    """Each node has its own small disk, named (`name`)-(node ID). Requests and commands authenticate as the super user."""
+    """Each node has its data in `disks`/(`name`)-(node ID). Requests and commands authenticate as the super user."""
 
-    def __init__(self, name: str, net: SiteNetwork, disks: SmallDisks, programs: pathlib.Path, cluster_id: str,
+    def __init__(self, name: str, sick: sick_faults.Faults, disks: pathlib.Path, programs: pathlib.Path, cluster_id: str,
                  settings: Iterable[str] = (), first_host: int = 0) -> None:
-        self.name, self.disks, self.cluster_id, self.first_host = name, disks, cluster_id, first_host
-        super().__init__(net, settings=(*SETTINGS, *settings), programs=programs)
+        self.name, self.sick, self.disks, self.cluster_id, self.first_host = name, sick, disks, cluster_id, first_host
+        for node in NODES:
+            self.disk(node).mkdir(exist_ok=True)
+        super().__init__(sick.net, settings=(*SETTINGS, *settings), programs=programs)
         self.certificate = f'{self.keys.name}/certificate.pem'
         self.tls = ssl.create_default_context(cafile=self.certificate)
         self.audit_logs = {node: AuditLog(self.disk(node) / 'data/audit') for node in NODES}
 
     def disk(self, node: int) -> pathlib.Path:
-        return self.disks.directory(f'{self.name}-{node}')
+        return self.disks / f'{self.name}-{node}'
 
     def command(self, node: int) -> tuple[str, ...]:
-        return *super().command(node), *self.disks.command
+        """Returns to the test's mount namespace. The copy that `ip netns exec` creates would keep every volume mounted."""
+        on_host = self.sick.commands.get(self.first_host + node) or super().command(node)
+        return *on_host, 'nsenter', '--target', str(os.getpid()), '--mount'
 
     def properties(self, node: int) -> list[str]:
         """The brokers have no racks, because self-healing moves nothing while one of three racks is offline."""
-        lines = [*super().properties(node), f'log.dirs={self.disks.paths[f"{self.name}-{node}"]}/data']
+        lines = [*super().properties(node), f'log.dirs={self.disk(node)}/data']
         return list({line.partition('=')[0]: line for line in lines if not line.startswith('broker.rack=')}.values())
 
     def connect(self, node: int, timeout_s: float = 30, user: str = ADMIN) -> api.Connection:
@@ -103,6 +130,24 @@ class SecuredCluster(Site, StretchedCluster):
         return connection
 
     client = connect
+
+    def exclusion_limit_s(self) -> int:
+        """docs/operations/failover.md, "Slow brokers": how long a leader may keep a recovered follower out of its ISRs. Each relapse
+        doubles that time. Returns 0 if no leader considers a follower slow."""
+        limits = [0]
+        for process in self.each_process():
+            since_start = process.output().rpartition('Kafka Server started')[2]
+            slow, recovered = (collections.Counter(re.findall(rf'{event} .*follower=(\d+)', since_start))
+                               for event in ('Follower slow', 'Follower no longer slow'))
+            limits += [EXCLUSION_MIN_S << (slow[follower] - 1) for follower in slow - recovered]
+        return min(max(limits), EXCLUSION_MAX_S)
+
+    def wait_for_all(self) -> None:
+        """The usual timeout starts when a slow follower may return."""
+        started = time.monotonic()
+        while time.monotonic() - started < self.exclusion_limit_s():
+            time.sleep(0.5)
+        super().wait_for_all()
 
     def local_start(self, topic: str, index: int) -> int:
         topics = [{'name': topic, 'partitions': [{'partition_index': index, 'timestamp': EARLIEST_LOCAL}]}]

@@ -1,20 +1,26 @@
 """The faults of tests/system/faults/combined_features. Each method returns when its fault has been removed."""
+import collections
 import errno
+import functools
 import itertools
 import os
+import pathlib
 import random
 import threading
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Sequence
 
 from combined_cluster import SecuredCluster
 from combined_workload import EVENTS, require
 from cuts import SCOPES, Cut, choose_cut
+from power_volumes import Volume, cut_power
 from support.mock_s3 import MockS3
+from support.sick_faults import DISK_FAULTS, choose_roles
 from support.sites import CONTROLLERS
 from support.three_nodes import NODES
 
 STORE_FAULTS = ('InternalError', 'SlowDown', 'lost_response', 'AccessDenied')
+SICK_FAULTS = ('frozen', 'sync-hang', 'lossy', 'unplugged', 'slow-disk', 'disk-hang')
 OVERLAP_PROBABILITY = 0.5
 
 
@@ -37,18 +43,33 @@ def fill(descriptor: int) -> None:
 class Faults:
     """The seed determines the order, kinds and durations. The nodes can differ between runs, because elections are not seeded."""
 
-    def __init__(self, primary: SecuredCluster, standby: SecuredCluster, store: MockS3, seed: int) -> None:
-        self.primary, self.standby, self.store, self.net = primary, standby, store, primary.net
+    def __init__(self, primary: SecuredCluster, standby: SecuredCluster, volumes: dict[pathlib.Path, Volume], store: MockS3, seed: int,
+                 verify_available: Callable[[str], None]) -> None:
+        """`verify_available` is called with the name of a fault while a node is sick."""
+        self.primary, self.standby, self.volumes, self.store, self.net = primary, standby, volumes, store, primary.net
+        self.verify_available = verify_available
         self.random = random.Random(f'{seed} faults')
         self.killed: set[int] = set()   # nodes of the primary, since the caller last cleared the set
-        self.all = [self.kill, self.kill_several, self.partition, self.full_disk, self.store_outage, self.link_outage, self.lose_broker]
+        self.counts = collections.Counter[str]()   # by kind, including the faults that overlap another one
+        self.all = [self.kill, self.kill_several, self.partition, self.full_disk, self.store_outage, self.link_outage, self.lose_broker,
+                    self.power_failure, self.standby_power_failure, *(functools.partial(self.power_failure, count) for count in (2, 3))]
+        # Each pass has half of these faults on the active controller, and the next pass has the other half.
+        for index, fault in enumerate(SICK_FAULTS, self.random.randrange(2)):
+            self.all.append(functools.partial(self.sick_node, fault, itertools.cycle((index % 2 == 0, index % 2 == 1))))
+
+    def summary(self) -> str:
+        return f'{self.counts.total()} faults: {", ".join(f"{count} {kind}" for kind, count in sorted(self.counts.items()))}'
+
+    def begin(self, kind: str, message: str) -> None:
+        self.counts[kind] += 1
+        log(message)
 
     def schedule(self) -> Iterator[Callable[[], None]]:
         """Each pass has every kind of fault once."""
         return itertools.chain.from_iterable(self.random.sample(self.all, len(self.all)) for _ in itertools.count())
 
     def kill_nodes(self, cluster: SecuredCluster, nodes: list[int], during: Callable[[], None]) -> None:
-        log(f'Killing nodes {nodes} of {cluster.name}')
+        self.begin(f'kill:{cluster.name}', f'Killing nodes {nodes} of {cluster.name}')
         if cluster is self.primary:
             self.killed.update(nodes)
         for node in nodes:
@@ -56,6 +77,59 @@ class Faults:
         during()
         for node in nodes:
             cluster.launch(node)
+
+    def cut_power(self, cluster: SecuredCluster, nodes: Sequence[int]) -> None:
+        """docs/concepts.md, "Durability": no acknowledged record is lost, even if all nodes lose power."""
+        def disconnect() -> None:
+            """A machine without power does not close its connections."""
+            for node in nodes:
+                self.net.cut(cluster.first_host + node)
+        for node in nodes:
+            cluster.audit_logs[node].wait_until_durable()
+            assert cluster.brokers[node].process.poll() is None, f'Node {node} of {cluster.name} has exited'
+        self.begin(f'power:{cluster.name}:{len(nodes)}-of-{len(NODES)}', f'Cutting the power of nodes {sorted(nodes)} of {cluster.name}')
+        if cluster is self.primary:
+            self.killed.update(nodes)
+        cut_power([cluster.brokers[node] for node in nodes], [self.volumes[cluster.disk(node)] for node in nodes], disconnect)
+        for node in nodes:
+            cluster.audit_logs[node].verify_power_failure()
+
+    def restore_power(self, cluster: SecuredCluster, nodes: Sequence[int]) -> None:
+        self.pause()
+        self.net.mend()
+        for node in nodes:
+            cluster.launch(node)
+
+    def power_failure(self, count: int = 1) -> None:
+        nodes = self.random.sample(NODES, count)
+        self.cut_power(self.primary, nodes)
+        self.restore_power(self.primary, nodes)
+
+    def standby_power_failure(self) -> None:
+        nodes = self.random.sample(NODES, self.random.randint(1, len(NODES)))
+        self.cut_power(self.standby, nodes)
+        self.restore_power(self.standby, nodes)
+
+    def sick_node(self, fault: str, on_controller: Iterator[bool]) -> None:
+        """docs/operations/failover.md, "Slow brokers". Some disk faults end in a power failure of all nodes, which then have
+        different records on disk."""
+        roles = choose_roles(self.primary, next(on_controller))
+        if self.random.random() < 0.5 and roles.sick != roles.controller:
+            roles = roles._replace(sick=roles.peer, peer=roles.sick)
+        duration_s = self.random.uniform(2, 14)   # some exceed broker.session.timeout.ms
+        loses_power = fault in DISK_FAULTS and self.random.random() < OVERLAP_PROBABILITY
+        if loses_power:
+            self.primary.audit_logs[roles.sick].wait_until_durable()   # while its disk still works
+        kind = f'{fault}:{"controller" if roles.sick == roles.controller else "follower"}'
+        self.begin(kind, f'Injecting {kind} into node {roles.sick}')
+        with self.primary.sick.inject(fault, self.primary, roles):
+            deadline = time.monotonic() + duration_s
+            self.verify_available(fault)
+            time.sleep(max(0, deadline - time.monotonic()))
+            if loses_power:
+                self.cut_power(self.primary, NODES)
+        if loses_power:
+            self.restore_power(self.primary, NODES)
 
     def pause(self) -> None:
         time.sleep(self.random.uniform(0, 3))
@@ -77,7 +151,7 @@ class Faults:
                         lambda: require(f'self-healing to replace the replicas on broker {node}', lambda: node not in brokers()))
 
     def apply(self, cut: Cut) -> None:
-        log(f'Cutting {cut}')
+        self.begin('partition', f'Cutting {cut}')
         cut.apply(self.net)
 
     def partition(self) -> None:
@@ -87,10 +161,11 @@ class Faults:
         node = self.primary.leaders(EVENTS)[0]
         self.apply(Cut(node, [other for other in NODES if other != node], 'both', False, 8))
 
-    def choose_duration(self) -> Callable[[], None]:
-        """Returns a function that waits while a fault lasts. Some of these functions add a kill or a network partition."""
+    def choose_duration(self, *others: Callable[[], None]) -> Callable[[], None]:
+        """Returns a function that waits while a fault lasts. Some of these functions add a kill, a network partition or one of `others`."""
         cut = choose_cut(self.random, list(NODES), self.primary.controller(), list(SCOPES))
-        second = self.random.choice((self.kill, lambda: self.apply(cut))) if self.random.random() < OVERLAP_PROBABILITY else self.pause
+        overlaps = (self.kill, lambda: self.apply(cut), *others)
+        second = self.random.choice(overlaps) if self.random.random() < OVERLAP_PROBABILITY else self.pause
 
         def last() -> None:
             time.sleep(2)
@@ -108,7 +183,7 @@ class Faults:
                 fill(file.fileno())
         last = self.choose_duration()
         with path.open('wb') as file:
-            log(f'Filling the disk of node {node}')
+            self.begin('full-disk', f'Filling the disk of node {node}')
             path.unlink()   # closing the file frees the space
             fill(file.fileno())
             thread = threading.Thread(target=keep_full, daemon=True)
@@ -121,8 +196,8 @@ class Faults:
 
     def store_outage(self) -> None:
         """docs/operations/tiered-storage.md, "Store failures". With lost_response, the store executes the requests."""
-        fault, last = self.random.choice(STORE_FAULTS), self.choose_duration()
-        log(f'Failing all requests to the store with {fault}')
+        fault, last = self.random.choice(STORE_FAULTS), self.choose_duration(lambda: self.power_failure(len(NODES)))
+        self.begin('store-outage', f'Failing all requests to the store with {fault}')
         has_failed = threading.Event()
 
         def fail(*_: str) -> str:
@@ -134,7 +209,7 @@ class Faults:
         self.store.choose_fault = lambda *_: None
 
     def cut_link(self) -> None:
-        log('Cutting the primary from the standby')
+        self.begin('link-outage', 'Cutting the primary from the standby')
         self.net.cut_path(NODES, CONTROLLERS)
         self.net.cut_path(CONTROLLERS, NODES)
 

@@ -24,12 +24,12 @@ TOPIC_AUTHORIZATION_FAILED = 29
 OPERATIONS = ('Fetch', 'Produce')
 
 
-def require(description: str, condition: Callable[[], object], failures: list | tuple = ()) -> None:
+def require(description: str, condition: Callable[[], object], failures: list | tuple = (), timeout_s: float = RECOVERY_TIMEOUT_S) -> None:
     """Waits for the condition, or for the first entry in `failures`."""
-    deadline = now() + RECOVERY_TIMEOUT_S
+    deadline = now() + timeout_s
     while not condition():
         assert not failures, f'Stopped waiting for {description}'
-        assert now() < deadline, f'Timed out after {RECOVERY_TIMEOUT_S} s waiting for {description}'
+        assert now() < deadline, f'Timed out after {timeout_s} s waiting for {description}'
         time.sleep(0.1)
 
 
