@@ -59,6 +59,22 @@ test('a table keeps focus, selection and data across updates and failures', asyn
   await expect(page.getByText('Showing stale data')).toBeHidden();
 });
 
+test('an immutable table renders a row again only if its columns change', async ({ page, ui }) => {
+  const kit = await openKit({ page, ui });
+  const steps = await kit.evaluate(({ h, patch, table }) => {
+    const parent = document.querySelector('main').appendChild(h('div'));
+    const [a, b, c] = [{ name: 'a' }, { name: 'b' }, { name: 'c', note: '!' }];
+    return [[a], [b, a], [c, b], [b]].map((rows) => {
+      let rendered = '';
+      const columns = [{ title: 'Name', cell: ({ name }) => (rendered += name) && name },
+        { title: 'Note', when: ({ note }) => note, cell: ({ note }) => note }];
+      patch(parent, () => table({ label: 'Names', rows, columns, immutable: true }));
+      return [rendered, parent.querySelector('tbody').textContent];
+    });
+  });
+  expect(steps).toEqual([['a', 'a'], ['b', 'ba'], ['cb', 'c!b–'], ['b', 'b']]);
+});
+
 test('polls only a visible view, and submits a confirmed change once', async ({ page, ui }) => {
   await page.clock.install();
   const kit = await openKit({ page, ui });

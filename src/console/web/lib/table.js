@@ -30,6 +30,7 @@ import { currentPage, setQuery } from './route.js';
  * @property {(row: T) => Scalar} [key] Identifies a row across updates.
  * @property {Parameters<typeof emptyState>[0]} [empty]
  * @property {(row: T) => unknown} [onRowClick] A shortcut for the mouse. The row also needs a link or a button.
+ * @property {boolean} [immutable] The cells of a row object never change, so an update renders only the new rows.
  */
 /** @typedef {{ sort?: string, order: string, change: (state: Query) => unknown }} Sorting */
 
@@ -52,19 +53,30 @@ function header(column, sorting) {
       : h('span', { class: type === 'actions' && 'visually-hidden' }, title));
 }
 
+/** The rows of immutable tables, and the columns that they have. @type {WeakMap<any, { shape: string, node: Node }>} */
+const renderedRows = new WeakMap();
+
 /** @template [T=any] @param {TableOptions<T> & { rows: T[], sorting?: Sorting }} options */
 export function table(options) {
-  const { label, rows, key, empty = { title: 'Nothing to show' }, onRowClick, sorting } = options;
+  const { label, rows, key, empty = { title: 'Nothing to show' }, onRowClick, immutable, sorting } = options;
   const columns = options.columns.filter(({ when }) => !when || rows.some(when));
   if (!rows.length) return emptyState(empty);
+  /** @param {T} item */
+  const renderRow = (item) => h('tr', {
+    key: key?.(item),
+    class: onRowClick && 'clickable',
+    onclick: ({ target }) => !target.closest('a, button, input') && !String(getSelection()) && onRowClick?.(item),
+  }, columns.map((column) => h('td', { class: classOf(column) }, column.cell(item) ?? format.unknown)));
+  const shape = columns.map((column) => options.columns.indexOf(column)).join();
+  /** @param {T} item */
+  function reuseRow(item) {
+    if (renderedRows.get(item)?.shape !== shape) renderedRows.set(item, { shape, node: stateful(renderRow(item)) });
+    return renderedRows.get(item)?.node;
+  }
   return h('div', { class: 'table', tabindex: 0, role: 'group', 'aria-label': label, key: label },
     h('table', { 'aria-label': label },
       h('thead', null, h('tr', null, columns.map((column) => header(column, sorting)))),
-      h('tbody', null, rows.map((item) => h('tr', {
-        key: key?.(item),
-        class: onRowClick && 'clickable',
-        onclick: ({ target }) => !target.closest('a, button, input') && !String(getSelection()) && onRowClick?.(item),
-      }, columns.map((column) => h('td', { class: classOf(column) }, column.cell(item) ?? format.unknown)))))));
+      h('tbody', null, rows.map(immutable ? reuseRow : renderRow))));
 }
 
 /** @param {{ total: number, offset: number, limit: number }} list @param {Sorting['change']} change */

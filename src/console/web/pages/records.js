@@ -14,7 +14,7 @@ import { protoDialog, protoOf } from './records/proto.js';
 import { queryForm } from './records/query.js';
 import { resendManyDialog, unfinishedResendNotice } from './records/resend.js';
 import { rowsMax, Scan } from './records/scan.js';
-import { rowKey, RowSelection } from './records/selection.js';
+import { RowSelection } from './records/selection.js';
 import { columnsOf, hasFilter, readRecord, requestOf, settingsOf, usesProto } from './records/settings.js';
 
 /** Everything that the rows do not cover. @param {Scan} scan */
@@ -282,7 +282,7 @@ class RecordsView {
       formatHint(scan.rows, settingsOf(query), this.applyFormats),
       deadLetterHint(scan.rows, this.resendButton(scan, isNarrowed(query) ? 'Resend matches' : 'Resend all', [])),
       table({
-        label: 'Records', rows: scan.rows, onRowClick: open, key: rowKey, empty: emptyText(scan, isNarrowed(query)),
+        label: 'Records', rows: scan.rows, onRowClick: open, immutable: true, empty: emptyText(scan, isNarrowed(query)),
         columns: [this.selection.column(scan.rows), ...columns(topic, query, open)],
       }),
       scan.cursor && !scan.options.live && button(scan.last.has_more ? next : 'Retry unavailable partitions',

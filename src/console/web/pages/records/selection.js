@@ -4,7 +4,7 @@ import { h } from '../../lib/kit.js';
 /** @typedef {{ partition: number, offset: number | bigint }} Position */
 
 /** @param {Position} record */
-export const rowKey = ({ partition, offset }) => `${partition}-${offset}`;
+const rowKey = ({ partition, offset }) => `${partition}-${offset}`;
 
 export class RowSelection {
   /** @type {Map<string, Position>} */
