@@ -71,9 +71,13 @@ export const valuesOf = (element) => /** @type {Values} */ (Object.fromEntries(n
 
 /** @param {HTMLFormElement} element */
 function applyConditions(element) {
+  let values = valuesOf(element);
   for (const group of element.querySelectorAll('fieldset')) {
     const condition = conditions.get(group);
-    if (condition) group.hidden = group.disabled = !condition(valuesOf(element));
+    if (!condition || group.disabled === !condition(values)) continue;
+    group.hidden = group.disabled = !group.disabled;
+    // Later conditions can depend on this group's fields.
+    values = valuesOf(element);
   }
 }
 
