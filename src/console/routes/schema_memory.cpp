@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <exception>
+#include <map>
 
 namespace jackdaw::console {
 namespace {
@@ -63,7 +64,7 @@ class parse_reservation {
     needed_ = 0;
     add(schema_parse_bytes(type, text));
     const auto dependencies = admin::dependencies_of(references, [&](const admin::schema_reference& wanted) {
-      auto found = fetch(wanted.subject, wanted.version);
+      auto found = fetch_reference(wanted);
       add(schema_parse_bytes(type, admin::text_at(found, "schema")));
       if (admin::references_in(found).empty()) return found;
       for (auto& reference : found.at("references").as_array())
@@ -89,6 +90,13 @@ class parse_reservation {
   }
 
  private:
+  // The versions of a subject share most references, and the budget is charged for every response.
+  const boost::json::value& fetch_reference(const admin::schema_reference& wanted) {
+    const auto [entry, is_new] = referenced_.try_emplace({wanted.subject, wanted.version});
+    if (is_new) entry->second = fetch(wanted.subject, wanted.version);
+    return entry->second;
+  }
+
   void add(std::size_t bytes) {
     needed_ += bytes;
     if (needed_ > call_.memory_limit)
@@ -102,6 +110,7 @@ class parse_reservation {
 
   api_call& call_;
   admin::registry_client& registry_;
+  std::map<std::pair<std::string, std::int32_t>, boost::json::value> referenced_;
   std::size_t needed_ = 0;
   std::size_t reserved_ = 0;
 };

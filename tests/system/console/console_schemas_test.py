@@ -94,6 +94,17 @@ class Schemas(unittest.TestCase):
             api.put('/subjects/codes/compatibility', {'compatibility': level})
             api.post('/subjects/codes/check', enums(2), status=status)
 
+    def test_reference_shared_by_versions_is_charged_once(self):
+        api = self.enterContext(Consoles(nodes=1)).api()
+        api.post('/subjects/shared/versions', record({**NOTE, 'doc': 'x' * 500_000}, name='Shared'))
+        references = [{'name': 'Shared', 'subject': 'shared', 'version': 1}]
+        *versions, candidate = ({**record({'name': 'shared', 'type': 'Shared', 'doc': str(n)}), 'references': references}
+                                for n in range(21))
+        for version in versions:
+            api.post('/subjects/user/versions', version)
+        api.put('/subjects/user/compatibility', {'compatibility': 'BACKWARD_TRANSITIVE'})
+        self.assertTrue(api.post('/subjects/user/check', candidate)['compatible'])
+
     def test_topic_acls_apply(self):
         self.cluster.jackdaw('topic', 'create', 'visible', node=1)
         self.cluster.jackdaw('acl', 'add', 'alice', 'read', '-t', 'visible', node=1)
