@@ -138,6 +138,15 @@ json_value parameter_value(const std::string& text, const json_type& type) {
   return boost::json::string(text);
 }
 
+// The size of the text if the string is unterminated. Imports send megabytes in one string, so this skips to quotes.
+std::size_t closing_quote(std::string_view text, std::size_t opening) noexcept {
+  for (auto at = text.find('"', opening + 1); at != std::string_view::npos; at = text.find('"', at + 1)) {
+    const auto backslashes = at - 1 - text.find_last_not_of('\\', at - 1);
+    if (backslashes % 2 == 0) return at;
+  }
+  return text.size();
+}
+
 }  // namespace
 
 void read_json(std::string_view text, const json_type& type, void* target) {
@@ -167,12 +176,10 @@ void read_parameters(const http::header_list& parameters, const json_type& type,
 std::size_t parsed_size(std::string_view text) noexcept {
   constexpr std::size_t bytes_per_value = 192;
   std::size_t values = 0;
-  bool is_in_string = false;
   for (std::size_t i = 0; i < text.size(); ++i) {
     const char c = text[i];
-    if (c == '\\') ++i;
-    if (c == '"') is_in_string = !is_in_string;
-    if (!is_in_string && (c == ',' || c == '[' || c == '{')) ++values;
+    if (c == '"') i = closing_quote(text, i);
+    if (c == ',' || c == '[' || c == '{') ++values;
   }
   return 3 * text.size() + values * bytes_per_value;
 }
