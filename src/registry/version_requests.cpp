@@ -99,7 +99,8 @@ refusable<rest_decision> get_latest_with_metadata(const inquiry& q) {
     const auto here = find_version(q.table, subject, version, with_deleted);
     bool has_all = here && here->schema->metadata;
     for (const auto& [key, value] : asked) {
-      const auto& properties = has_all ? here->schema->metadata->properties : std::map<std::string, std::string>();
+      if (!has_all) break;
+      const auto& properties = here->schema->metadata->properties;
       const auto property = properties.find(std::string(key));
       has_all = property != properties.end() && property->second == value;
     }
