@@ -106,13 +106,10 @@ protocol::fetch_request client_fetcher::make_request(const std::vector<source*>&
   request.max_bytes = options_.max_bytes;
   request.isolation_level = options_.is_read_committed ? 1 : 0;
   for (const source* s : sources) {
-    auto topic =
-        std::find_if(request.topics.begin(), request.topics.end(), [&](const auto& t) { return t.topic == s->topic; });
-    if (topic == request.topics.end()) {
+    // Callers add the partitions of a topic together.
+    if (request.topics.empty() || request.topics.back().topic != s->topic)
       request.topics.emplace_back().topic = s->topic;
-      topic = std::prev(request.topics.end());
-    }
-    auto& partition = topic->partitions.emplace_back();
+    auto& partition = request.topics.back().partitions.emplace_back();
     partition.partition = s->partition;
     partition.fetch_offset = s->next;
     partition.partition_max_bytes = options_.partition_max_bytes;
@@ -171,15 +168,18 @@ void client_fetcher::on_reply(broker_id from, const std::vector<source*>& asked,
   bytes_fetched_ += answered->frame.size();
   // The frame moves to the heap block that the views share; its bytes stay where they are.
   const auto frame = std::make_shared<buffer>(std::move(answered->frame));
+  std::multimap<std::pair<std::string_view, partition_id>, source*> by_partition;
+  for (source* s : asked) by_partition.emplace(std::pair(std::string_view(s->topic), s->partition), s);
   for (const auto& topic : answered->body.responses) {
+    std::string_view name = topic.topic;
+    if (answered->version > last_fetch_with_names) {
+      const topic_metadata* known = via_.metadata().topic(topic.topic_id);
+      if (known == nullptr) continue;
+      name = known->name;
+    }
     for (const auto& data : topic.partitions) {
-      for (source* s : asked) {
-        if (s->partition != data.partition_index) continue;
-        const topic_metadata* known = via_.metadata().topic(s->topic);
-        const bool by_id = answered->version > last_fetch_with_names;
-        if (by_id ? known != nullptr && topic.topic_id == known->id : topic.topic == s->topic)
-          add_partition_data(*s, data, frame);
-      }
+      for (auto [at, end] = by_partition.equal_range({name, data.partition_index}); at != end; ++at)
+        add_partition_data(*at->second, data, frame);
     }
   }
 }
