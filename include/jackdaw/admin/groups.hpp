@@ -121,6 +121,9 @@ struct group_description {
 group_description describe_group(coordinators& directory, const std::string& name);
 // The same, with a group that doesn't exist as one in state Dead.
 group_description describe_group_or_none(coordinators& directory, const std::string& name);
+// The same for many groups. Classic and consumer groups share their requests. Throws if a coordinator is unreachable.
+std::map<std::string, outcome<group_description>> describe_groups_or_none(coordinators& directory,
+                                                                          const std::vector<std::string>& names);
 
 using topic_partition = std::pair<std::string, partition_id>;
 using committed_offsets = std::map<topic_partition, offset>;
@@ -134,12 +137,14 @@ struct commit_with_epoch {
   offset at;
   leader_epoch epoch;  // -1: the consumer named none
 };
-std::map<topic_partition, commit_with_epoch> fetch_commits_with_epochs(coordinators& directory,
-                                                                       const std::string& group);
+using commits_with_epochs = std::map<topic_partition, commit_with_epoch>;
+commits_with_epochs fetch_commits_with_epochs(coordinators& directory, const std::string& group);
 
 // The same of many groups; those that can't be asked now are left out.
 std::map<std::string, committed_offsets> fetch_committed(coordinators& directory,
                                                          const std::vector<std::string>& groups);
+std::map<std::string, commits_with_epochs> fetch_commits_with_epochs(coordinators& directory,
+                                                                     const std::vector<std::string>& groups);
 
 // Partitions of topics: nothing for all of them.
 using partition_selection = std::map<std::string, std::optional<std::vector<partition_id>>>;

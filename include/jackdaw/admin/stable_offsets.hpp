@@ -10,8 +10,7 @@
 namespace jackdaw::admin {
 
 // Like list_offsets with latest_offset, which returns the high watermarks.
-std::map<partition_id, offset> last_stable_offsets(net::client& client, std::string_view topic,
-                                                   const std::vector<partition_id>& partitions);
+offsets_by_topic last_stable_offsets(net::client& client, const partitions_by_topic& partitions);
 
 // Waits until the last stable offsets have reached the current high watermarks, or `until` if that is lower.
 // Transactions that begin later do not matter, so this also succeeds on a topic that always has an open one.

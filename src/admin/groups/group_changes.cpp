@@ -22,20 +22,6 @@ namespace {
 
 constexpr std::int16_t last_commit_with_names = 9;  // OffsetCommit: afterwards topics have ids
 
-// Takes one round trip for all topics, unless a leader has moved.
-committed_offsets offsets_for_reset(net::client& client, const std::set<topic_partition>& partitions,
-                                    std::int64_t timestamp) {
-  omissions retried;
-  auto found = leader_offsets(client, partitions, timestamp, &retried);
-  std::map<std::string, std::vector<partition_id>> missing;
-  for (const auto& tp : partitions)
-    if (!found.contains(tp)) missing[tp.first].push_back(tp.second);
-  for (const auto& [topic, ids] : missing) {
-    for (const auto& [id, at] : list_offsets(client, topic, ids, timestamp)) found[{topic, id}] = at;
-  }
-  return found;
-}
-
 failure commit_rejection(const std::string& group, error_code code) {
   if (code != error_code::unknown_member_id && code != error_code::illegal_generation)
     return refused(group_named(group), code);
@@ -143,18 +129,20 @@ void plan_moves(net::client& client, const reset_target& target, const partition
       throw failure(found.error());
     return true;  // what is committed for a deleted topic stays as it is
   });
-  std::set<topic_partition> partitions;
+  partitions_by_topic partitions;
   for (const auto& [tp, m] : all)
-    if (topics.contains(tp.first)) partitions.insert(tp);
-  auto starts = offsets_for_reset(client, partitions, earliest_offset);
-  auto ends = offsets_for_reset(client, partitions, latest_offset);
-  committed_offsets timed;
-  if (target.to == reset_target::kind::time) timed = offsets_for_reset(client, partitions, target.value);
-  for (const auto& tp : partitions) {
-    auto& m = all[tp];
-    m.in.log_start = starts[tp];
-    m.in.log_end = ends[tp];
-    if (const auto at = timed.find(tp); at != timed.end() && at->second.value() >= 0) m.in.at_time = at->second;
+    if (topics.contains(tp.first)) partitions[tp.first].push_back(tp.second);
+  auto starts = list_offsets(client, partitions, earliest_offset);
+  auto ends = list_offsets(client, partitions, latest_offset);
+  offsets_by_topic timed;
+  if (target.to == reset_target::kind::time) timed = list_offsets(client, partitions, target.value);
+  for (auto& [tp, m] : all) {
+    const auto& [topic, id] = tp;
+    if (!topics.contains(topic)) continue;
+    m.in.log_start = starts[topic][id];
+    m.in.log_end = ends[topic][id];
+    const auto& times = timed[topic];
+    if (const auto at = times.find(id); at != times.end() && at->second.value() >= 0) m.in.at_time = at->second;
     m.plan = plan_reset(target, m.in);
   }
 }

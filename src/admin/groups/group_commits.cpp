@@ -33,8 +33,8 @@ protocol::offset_fetch_request fetch_request(std::span<const std::string> groups
   return request;
 }
 
-std::map<topic_partition, commit_with_epoch> commits_in(const auto& topics) {
-  std::map<topic_partition, commit_with_epoch> out;
+commits_with_epochs commits_in(const auto& topics) {
+  commits_with_epochs out;
   for (const auto& t : topics) {
     for (const auto& p : t.partitions) {
       if (p.error_code != error_code::none || p.committed_offset.value() < 0) continue;
@@ -44,13 +44,11 @@ std::map<topic_partition, commit_with_epoch> commits_in(const auto& topics) {
   return out;
 }
 
-committed_offsets without_epochs(const std::map<topic_partition, commit_with_epoch>& commits) {
+committed_offsets without_epochs(const commits_with_epochs& commits) {
   committed_offsets out;
   for (const auto& [tp, commit] : commits) out.emplace_hint(out.end(), tp, commit.at);
   return out;
 }
-
-committed_offsets offsets_in(const auto& topics) { return without_epochs(commits_in(topics)); }
 
 error_code code_of(const protocol::offset_fetch_response& body) {
   return body.groups.empty() ? body.error_code : body.groups.front().error_code;
@@ -62,8 +60,7 @@ committed_offsets fetch_committed(coordinators& directory, const std::string& gr
   return without_epochs(fetch_commits_with_epochs(directory, group));
 }
 
-std::map<topic_partition, commit_with_epoch> fetch_commits_with_epochs(coordinators& directory,
-                                                                       const std::string& group) {
+commits_with_epochs fetch_commits_with_epochs(coordinators& directory, const std::string& group) {
   const auto make = [&](std::int16_t version) { return fetch_request({&group, 1}, version); };
   auto answered =
       ask_coordinator<protocol::offset_fetch_response>(directory, group, make, code_of, last_offset_fetch_names);
@@ -76,13 +73,21 @@ std::map<topic_partition, commit_with_epoch> fetch_commits_with_epochs(coordinat
 
 std::map<std::string, committed_offsets> fetch_committed(coordinators& directory,
                                                          const std::vector<std::string>& groups) {
+  std::map<std::string, committed_offsets> out;
+  for (const auto& [group, commits] : fetch_commits_with_epochs(directory, groups))
+    out.emplace_hint(out.end(), group, without_epochs(commits));
+  return out;
+}
+
+std::map<std::string, commits_with_epochs> fetch_commits_with_epochs(coordinators& directory,
+                                                                     const std::vector<std::string>& groups) {
   directory.find(groups);
   std::map<broker_id, std::vector<std::string>> by_coordinator;
   for (const auto& group : groups) {
     auto at = directory.of(group);
     by_coordinator[at].push_back(group);
   }
-  std::map<std::string, committed_offsets> out;
+  std::map<std::string, commits_with_epochs> out;
   for (const auto& [at, theirs] : by_coordinator) {
     std::size_t asked = 1;
     for (std::size_t i = 0; i < theirs.size(); i += asked) {
@@ -92,10 +97,10 @@ std::map<std::string, committed_offsets> fetch_committed(coordinators& directory
       const auto& body = answered.body;
       asked = answered.version < first_with_groups ? 1 : part.size();
       if (asked == 1 && body.groups.empty() && body.error_code == error_code::none)
-        out[part[0]] = offsets_in(body.topics);
+        out[part[0]] = commits_in(body.topics);
       for (const auto& g : body.groups) {
         if (is_moving(g.error_code)) directory.forget(std::string(g.group_id));
-        if (g.error_code == error_code::none) out[std::string(g.group_id)] = offsets_in(g.topics);
+        if (g.error_code == error_code::none) out[std::string(g.group_id)] = commits_in(g.topics);
       }
     }
   }

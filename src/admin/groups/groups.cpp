@@ -98,16 +98,14 @@ void coordinators::find(const std::vector<std::string>& groups) {
   if (left.empty()) return;
   for (int tries = 1; !left.empty(); ++tries) {
     auto found = need(find_once(client_, left, what_));
-    bool is_progress = false;
     for (const auto& f : found) {
       if (f.error == error_code::none) {
         known_[f.group] = f.at;
-        is_progress = std::erase(left, f.group) != 0 || is_progress;
       } else if (!is_moving(f.error) || tries == tries_max) {
         throw refused(named(f.group), f.error, f.message);
       }
     }
-    if (is_progress) {
+    if (std::erase_if(left, [this](const std::string& group) { return known_.contains(group); }) != 0) {
       tries = 0;
     } else {
       if (tries == tries_max) throw failure{failure_kind::failed, "coordinator not available; try again"};

@@ -145,8 +145,8 @@ std::string explain_missing_move(const placement::plan_obstacle& obstacle, const
 }  // namespace
 
 void check_selection(net::client& client, const partition_selection& selection) {
+  find_topics(client, topic_names_in(selection));
   for (const auto& [topic, partitions] : selection) {
-    find_topic(client, topic);
     for (const partition_id id : partitions.value_or(std::vector<partition_id>{})) {
       if (client.metadata().partition(topic, id) != nullptr) continue;
       throw failure{failure_kind::not_found, "topic '" + topic + "' has no partition " + std::to_string(id.value())};
@@ -288,8 +288,9 @@ std::vector<partition_move> spread_topics(const net::cluster_metadata& metadata,
   if (has_rack.size() > 1) throw usage("only some brokers have a rack; use --disable-rack-aware to ignore racks");
   std::vector<plan_partition> partitions;
   std::map<topic_partition, partition_move> all;
+  const std::set<std::string_view> selected(topics.begin(), topics.end());
   for (const auto& [name, topic] : metadata.topics()) {
-    if (std::ranges::count(topics, name) == 0) continue;
+    if (!selected.contains(name)) continue;
     for (const auto& p : topic.partitions) {
       if (p.replicas.empty()) continue;
       partitions.push_back({name, p.id, p.replicas, p.in_sync});
@@ -339,8 +340,9 @@ std::optional<std::vector<topic_partition>> partitions_to_elect(net::client& cli
                                                                 const partition_selection& selection) {
   if (selection.empty()) return std::optional<std::vector<topic_partition>>{};
   std::vector<topic_partition> out;
+  find_topics(client, topic_names_in(selection));
   for (const auto& [name, partitions] : selection) {
-    auto topic = find_topic(client, name);
+    const auto* topic = client.metadata().topic(name);
     for (const partition_id id : partitions ? *partitions : all_partitions(*topic)) out.emplace_back(name, id);
   }
   return std::optional(std::move(out));

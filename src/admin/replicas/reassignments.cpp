@@ -162,7 +162,7 @@ topic_settings settings_of(net::client& client, const std::vector<std::string>& 
 
 std::vector<partition_state> partition_states(net::client& client, const partition_selection& selection,
                                               const std::vector<ongoing_move>& moves) {
-  for (const auto& [topic, partitions] : selection) find_topic(client, topic);
+  find_topics(client, topic_names_in(selection));
   need(client.refresh_metadata(std::nullopt));
   std::map<topic_partition, const ongoing_move*> moving;
   for (const auto& m : moves) moving[m.partition] = &m;

@@ -137,6 +137,23 @@ net::answer<protocol::describe_configs_response> describe_topic_configs(net::cli
   return need(client.call<protocol::describe_configs_response>(request));
 }
 
+void describe_each_resource(net::client& client, resource_type type, const std::vector<std::string>& names,
+                            bool with_synonyms, const std::function<void(described_resource&)>& take) {
+  constexpr std::size_t resources_max = 500;  // keeps a response at a few megabytes
+  for (std::size_t first = 0; first < names.size(); first += resources_max) {
+    protocol::describe_configs_request request;
+    request.include_synonyms = with_synonyms;
+    for (std::size_t i = first; i < std::min(first + resources_max, names.size()); ++i)
+      request.resources.push_back({static_cast<std::int8_t>(type), names[i], std::nullopt, {}});
+    auto response = need(client.call<protocol::describe_configs_response>(request));
+    for (auto& r : response.body.results) {
+      if (r.error_code != error_code::none)
+        throw refused(resource{type, std::string(r.resource_name)}.describe(), r.error_code, r.error_message);
+      take(r);
+    }
+  }
+}
+
 std::vector<std::string> list_config_resources(net::client& client, resource_type type) {
   const auto answered = need(client.call_as<protocol::list_config_resources_response>([type](std::int16_t version) {
     protocol::list_config_resources_request request;

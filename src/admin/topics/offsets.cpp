@@ -15,18 +15,19 @@ constexpr int tries_max = 20;
 
 // What has to be asked for again, and why, where a leader can't be reached.
 struct open_questions {
-  std::vector<partition_id> partitions;
+  partitions_by_topic partitions;
   std::optional<failure> silence;
 };
 
-void ask_leaders(net::client& client, std::string_view topic, const std::vector<partition_id>& partitions,
-                 std::int64_t timestamp, bool is_read_committed, std::map<partition_id, offset>& found,
-                 open_questions& again) {
+void ask_leaders(net::client& client, const partitions_by_topic& partitions, std::int64_t timestamp,
+                 bool is_read_committed, offsets_by_topic& found, open_questions& again) {
   std::vector<offset_lookup> lookups;
-  for (const partition_id p : partitions) {
-    if (client.metadata().partition(topic, p) == nullptr)
-      throw usage("topic '" + std::string(topic) + "' has no partition " + std::to_string(p.value()));
-    lookups.push_back({topic, p});
+  for (const auto& [topic, ids] : partitions) {
+    for (const partition_id p : ids) {
+      if (client.metadata().partition(topic, p) == nullptr)
+        throw usage("topic '" + topic + "' has no partition " + std::to_string(p.value()));
+      lookups.push_back({topic, p});
+    }
   }
   look_up_offsets(client, lookups, timestamp, is_read_committed);
   for (const auto& lookup : lookups) {
@@ -35,33 +36,33 @@ void ask_leaders(net::client& client, std::string_view topic, const std::vector<
       if (cause->code != errc::closed) throw failure(*cause);
       again.silence = failure(*cause);
     }
+    const std::string topic(lookup.topic);
     if (lookup.code == error_code::none) {
-      found[lookup.partition] = lookup.at;
+      found[topic][lookup.partition] = lookup.at;
     } else if (is_retriable(lookup.code)) {
-      again.partitions.push_back(lookup.partition);
+      again.partitions[topic].push_back(lookup.partition);
     } else {
-      throw refused("topic '" + std::string(topic) + "' partition " + std::to_string(lookup.partition.value()),
-                    lookup.code);
+      throw refused("topic '" + topic + "' partition " + std::to_string(lookup.partition.value()), lookup.code);
     }
   }
 }
 
-std::map<partition_id, offset> list_offsets_with_retries(net::client& client, std::string_view topic,
-                                                         const std::vector<partition_id>& partitions,
-                                                         std::int64_t timestamp, bool is_read_committed) {
-  std::map<partition_id, offset> found;
+offsets_by_topic list_offsets_with_retries(net::client& client, const partitions_by_topic& partitions,
+                                           std::int64_t timestamp, bool is_read_committed) {
+  offsets_by_topic found;
   open_questions left{partitions, std::nullopt};
   const auto until = clock::now() + succession_time;
   for (int tries = 0; !left.partitions.empty();) {
     open_questions again;
-    ask_leaders(client, topic, left.partitions, timestamp, is_read_committed, found, again);
+    ask_leaders(client, left.partitions, timestamp, is_read_committed, found, again);
     left = std::move(again);
     if (left.partitions.empty()) break;
     if (left.silence && clock::now() >= until) throw *left.silence;
-    if (!left.silence && ++tries == tries_max) throw no_leader(topic, left.partitions.front());
+    const auto& [topic, ids] = *left.partitions.begin();
+    if (!left.silence && ++tries == tries_max) throw no_leader(topic, ids.front());
     client.poll(retry_pause);
     if (left.silence && client.has_expired()) throw *left.silence;
-    const auto fresh = client.refresh_metadata(std::vector{std::string(topic)});
+    const auto fresh = client.refresh_metadata(topic_names_in(left.partitions));
     if (!fresh && fresh.error().code != errc::closed) throw failure(fresh.error());
   }
   return found;
@@ -85,12 +86,17 @@ std::map<partition_id, offset> available_end_offsets(net::client& client, std::s
 
 std::map<partition_id, offset> list_offsets(net::client& client, std::string_view topic,
                                             const std::vector<partition_id>& partitions, std::int64_t timestamp) {
-  return list_offsets_with_retries(client, topic, partitions, timestamp, /*is_read_committed=*/false);
+  const std::string name(topic);
+  auto found = list_offsets(client, partitions_by_topic{{name, partitions}}, timestamp);
+  return std::move(found[name]);
 }
 
-std::map<partition_id, offset> last_stable_offsets(net::client& client, std::string_view topic,
-                                                   const std::vector<partition_id>& partitions) {
-  return list_offsets_with_retries(client, topic, partitions, latest_offset, /*is_read_committed=*/true);
+offsets_by_topic list_offsets(net::client& client, const partitions_by_topic& partitions, std::int64_t timestamp) {
+  return list_offsets_with_retries(client, partitions, timestamp, /*is_read_committed=*/false);
+}
+
+offsets_by_topic last_stable_offsets(net::client& client, const partitions_by_topic& partitions) {
+  return list_offsets_with_retries(client, partitions, latest_offset, /*is_read_committed=*/true);
 }
 
 bool await_open_transactions(net::client& client, const std::string& topic, std::vector<partition_id> partitions,
@@ -126,6 +132,14 @@ const net::topic_metadata* find_topic(net::client& client, std::string_view name
   if (const auto* known = client.metadata().topic(name)) f.code = known->error;
   f.message = f.text;  // the kafka-* tools would otherwise print a generic sentence for the code
   throw f;
+}
+
+void find_topics(net::client& client, const std::vector<std::string>& names) {
+  if (!names.empty()) need(client.refresh_metadata(names));
+  for (const auto& name : names) {
+    const auto* known = client.metadata().topic(name);
+    if (known == nullptr || known->error != error_code::none) find_topic(client, name);
+  }
 }
 
 failure no_leader(std::string_view topic, partition_id p) {

@@ -126,9 +126,9 @@ topic_restore start_topic_restore(coordinators& directory, const std::string& to
                         ". The preview lists all losses. To accept them, allow an incomplete restore");
     }
   }
-  for (const auto& name : groups) {
-    const auto group = describe_group_or_none(directory, name);
-    if (!group.is_inactive()) throw group_is_active(group);
+  for (const auto& [name, group] : describe_groups_or_none(directory, {groups.begin(), groups.end()})) {
+    if (!group) throw failure(group.error());
+    if (!group->is_inactive()) throw group_is_active(*group);
   }
   auto started = send_topic_restore(directory.client(), topic, order, false);
   std::map<std::string, committed_offsets> commits;

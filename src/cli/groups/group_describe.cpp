@@ -95,17 +95,16 @@ struct describe_groups_options {
 void describe(context& ctx, const describe_groups_options& o) {
   auto& client = ctx.client();
   coordinators directory(client);
-  directory.find(o.names);
+  const auto groups = describe_groups_or_none(directory, o.names);
   protocol::json_printer json;
   json.begin_array();
   bool is_first = true;
   std::optional<failure> failed;
   for (const auto& name : o.names) {
-    auto group = attempt([&] { return describe_group(directory, name); });
-    if (!group && group.error().status == exit_status::unreachable) throw failure(group.error());
-    if (!group) {
+    const auto& group = groups.at(name);
+    if (!group || group->state == "Dead") {
       if (failed) ctx.note(failed->text);
-      failed = group.error();
+      failed = group ? no_such_group(name) : group.error();
       continue;
     }
     if (ctx.is_json()) {

@@ -68,7 +68,7 @@ void consume_as_member(context& ctx, const std::vector<std::string>& topics, con
   options.is_verbose = o.is_verbose;
   options.is_stopped = interrupted;
   auto& client = ctx.client();
-  for (const auto& topic : topics) find_topic(client, topic);
+  find_topics(client, topics);
   catch_interrupts();
   printing_sink sink(out);
   // By `| head` it ends as everybody does, but not before it has left the group.

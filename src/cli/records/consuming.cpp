@@ -4,38 +4,40 @@
 
 #include "jackdaw/admin/stable_offsets.hpp"
 #include "registered_values.hpp"
+#include "search_topics.hpp"
 
 namespace jackdaw::cli {
 
 namespace {
 
-using offsets_by_partition = std::map<partition_id, offset>;
-
 constexpr std::size_t flush_bytes = 64 * 1024;
 
 }  // namespace
 
-offsets_by_partition resolve(net::client& client, const std::string& topic, const std::vector<partition_id>& partitions,
-                             const position_spec& at) {
+offsets_by_topic resolve(net::client& client, const partitions_by_topic& partitions, const position_spec& at) {
   using kind = position_spec::kind;
   if (at.at == kind::offset) {
-    offsets_by_partition out;
-    for (const partition_id p : partitions) out[p] = offset{at.value};
+    offsets_by_topic out;
+    for (const auto& [topic, ids] : partitions) {
+      for (const partition_id p : ids) out[topic][p] = offset{at.value};
+    }
     return out;
   }
-  if (at.at == kind::beginning) return list_offsets(client, topic, partitions, earliest_offset);
-  auto ends = list_offsets(client, topic, partitions, latest_offset);
+  if (at.at == kind::beginning) return list_offsets(client, partitions, earliest_offset);
+  auto ends = list_offsets(client, partitions, latest_offset);
   if (at.at == kind::end) return ends;
-  if (at.at == kind::last) {
-    auto begins = list_offsets(client, topic, partitions, earliest_offset);
-    for (auto& [p, end] : ends) end = std::max(begins[p], end - at.value);
-    return ends;
+  auto found = list_offsets(client, partitions, at.at == kind::last ? earliest_offset : at.value);
+  for (auto& [topic, positions] : found) {
+    for (auto& [p, position] : positions) {
+      const offset end = ends[topic][p];
+      if (at.at == kind::last) {
+        position = std::max(position, end - at.value);
+      } else if (position.value() < 0) {  // no record is that new yet
+        position = end;
+      }
+    }
   }
-  auto timed = list_offsets(client, topic, partitions, at.value);
-  // -1: nothing is that new yet.
-  for (auto& [p, found] : timed)
-    if (found.value() < 0) found = ends[p];
-  return timed;
+  return found;
 }
 
 void record_printer::append(std::string& text, std::string_view topic, partition_id partition,
@@ -67,14 +69,18 @@ void record_printer::flush() {
 
 void reject_hidden_records(net::client& client, const net::client_fetcher& fetcher, const offsets_by_topic& until) {
   offsets_by_topic positions;
-  for (const auto& p : fetcher.positions()) positions[p.topic][p.partition] = p.next;
-  for (const auto& [topic, next] : positions) {
-    std::vector<partition_id> partitions;
-    for (const auto& entry : next) partitions.push_back(entry.first);
-    // In this order, so that records produced between the two requests do not count as hidden.
-    const auto ends = list_offsets(client, topic, partitions, latest_offset);
+  partitions_by_topic partitions;
+  for (const auto& p : fetcher.positions()) {
+    positions[p.topic][p.partition] = p.next;
+    partitions[p.topic].push_back(p.partition);
+  }
+  // In this order, so that records produced between the two requests do not count as hidden.
+  auto watermarks = list_offsets(client, partitions, latest_offset);
+  for (const auto& [topic, stable_offsets] : last_stable_offsets(client, partitions)) {
+    const auto& next = positions[topic];
+    const auto& ends = watermarks[topic];
     const auto limits = until.find(topic);
-    for (const auto& [p, stable] : last_stable_offsets(client, topic, partitions)) {
+    for (const auto& [p, stable] : stable_offsets) {
       const offset end = limits == until.end() ? ends.at(p) : std::min(ends.at(p), limits->second.at(p));
       if (std::max(stable, next.at(p)) >= end) continue;
       throw failure(exit_status::failed,
@@ -86,24 +92,28 @@ void reject_hidden_records(net::client& client, const net::client_fetcher& fetch
 }
 
 offsets_by_topic add_sources(net::client& client, const reading_plan& plan, net::client_fetcher& fetcher) {
-  offsets_by_topic ends;
-  for (const auto& name : plan.topics) {
-    auto topic = find_topic(client, name);
-    const std::vector<partition_id> partitions = plan.partitions ? *plan.partitions : all_partitions(*topic);
-    for (const partition_id p : partitions) {
+  const auto names = distinct_topics(plan.topics);
+  find_topics(client, names);
+  partitions_by_topic partitions;
+  for (const auto& name : names) {
+    const auto* topic = client.metadata().topic(name);
+    const auto& ids = partitions[name] = plan.partitions ? *plan.partitions : all_partitions(*topic);
+    for (const partition_id p : ids) {
       if (client.metadata().partition(name, p) == nullptr) {
         throw usage("topic '" + name + "' has no partition " + std::to_string(p.value()) + "; its partition count is " +
                     std::to_string(topic->partitions.size()));
       }
     }
-    auto from = resolve(client, name, partitions, plan.from);
-    if (!plan.until) {
-      for (const partition_id p : partitions) fetcher.add(name, p, from[p]);
-      continue;
-    }
-    auto& until = ends[name] = plan.stops_at_stable_offset ? last_stable_offsets(client, name, partitions)
-                                                           : resolve(client, name, partitions, *plan.until);
-    for (const partition_id p : partitions) fetcher.add(name, p, from[p], until[p]);
+  }
+  auto from = resolve(client, partitions, plan.from);
+  offsets_by_topic ends;
+  if (plan.until) {
+    ends = plan.stops_at_stable_offset ? last_stable_offsets(client, partitions)
+                                       : resolve(client, partitions, *plan.until);
+  }
+  for (const auto& name : names) {
+    for (const partition_id p : partitions[name])
+      fetcher.add(name, p, from[name][p], plan.until ? ends[name][p] : offset{INT64_MAX});
   }
   return ends;
 }

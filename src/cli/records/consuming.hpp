@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/net/client_fetcher.hpp"
 #include "kit/record_format.hpp"
 #include "kit/verbs.hpp"
@@ -24,17 +25,14 @@ struct reading_plan {
   bool stops_at_stable_offset = false;  // replaces the position in `until`
 };
 
-using offsets_by_topic = std::map<std::string, std::map<partition_id, offset>>;
-
 // Looks the offsets up and tells the fetcher what to read. Returns the offsets of `plan.until`.
 offsets_by_topic add_sources(net::client& client, const reading_plan& plan, net::client_fetcher& fetcher);
 
 // Throws if an open transaction hides existing records from a read_committed fetcher, other than those after `until`.
 void reject_hidden_records(net::client& client, const net::client_fetcher& fetcher, const offsets_by_topic& until = {});
 
-// Where `at` is in each of the partitions. The client must know the topic.
-std::map<partition_id, offset> resolve(net::client& client, const std::string& topic,
-                                       const std::vector<partition_id>& partitions, const position_spec& at);
+// Where `at` is in each of the partitions. The client must know the topics.
+offsets_by_topic resolve(net::client& client, const partitions_by_topic& partitions, const position_spec& at);
 
 class registered_reader;
 

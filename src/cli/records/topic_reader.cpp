@@ -17,6 +17,36 @@ using clock = std::chrono::steady_clock;
 
 namespace {
 
+struct partition_bounds {
+  offset begin;
+  offset end;
+  offset requested_start;
+};
+
+// The reader's previous position while the log has it, and otherwise the requested start.
+offset start_of_partition(const context& ctx, const reading_options& options, const topic_partition& partition,
+                          const partition_bounds& log, const committed_offsets& was) {
+  const auto at = was.find(partition);
+  const bool is_there = at != was.end() && at->second >= log.begin && at->second <= log.end;
+  const auto name = "topic '" + partition.first + "' partition " + std::to_string(partition.second.value());
+  if (!is_there && !options.start)
+    throw usage(name + " has no valid offset to resume from, and the reset policy is none");
+  if (at != was.end() && at->second > log.end && options.rejects_offset_after_end) {
+    throw failure(exit_status::failed,
+                  name + " ends at offset " + std::to_string(log.end.value()) + ", before the group's offset " +
+                      std::to_string(at->second.value()),
+                  "choose a position with --from, or run: jackdaw group reset");
+  }
+  const bool resumes = is_there || (at != was.end() && at->second < log.begin && options.resumes_at_log_start);
+  const offset from = std::clamp(resumes ? at->second : log.requested_start, log.begin, std::max(log.begin, log.end));
+  if (at != was.end() && !is_there) {
+    ctx.note(name + " has no offset " + std::to_string(at->second.value()) +
+             (options.member.group.empty() ? "" : " (the group's position is out of range)") +
+             "; resetting to offset " + std::to_string(from.value()));
+  }
+  return from;
+}
+
 class topic_reader {
  public:
   topic_reader(context& ctx, const reading_options& options, record_sink& sink)
@@ -220,7 +250,7 @@ class topic_reader {
     const auto started = attempt([this] {
       auto was = written_;
       if (group_ && was.empty()) was = fetch_committed(directory_, options_.member.group);
-      for (const auto& [topic, partitions] : assigned_) add_topic(topic, partitions, was);
+      add_partitions(load_assigned(was), was);
     });
     if (started) return;
     fetcher_.reset();
@@ -229,49 +259,43 @@ class topic_reader {
     wanted_.refresh_soon();
   }
 
-  // From where the reader was, as long as the log holds that; else from where the user wants to start.
-  void add_topic(const std::string& topic, std::vector<partition_id> partitions, committed_offsets& was) {
-    const auto found = attempt([&] { return find_topic(client_, topic); });
-    if (!found && found.error().status == exit_status::not_found) return;  // deleted since it was assigned
-    if (!found) throw failure(found.error());
-    // The offsets of a deleted topic say nothing about a new one of its name.
-    const uuid before = std::exchange(topic_ids_[topic], (*found)->id);
-    if (!before.is_zero() && before != (*found)->id && !group_) {
+  // The assigned partitions that still exist.
+  partitions_by_topic load_assigned(committed_offsets& was) {
+    need(client_.refresh_metadata(topic_names_in(assigned_)));
+    partitions_by_topic existing;
+    for (const auto& assigned : assigned_) {
+      const auto& topic = assigned.first;
+      const auto found = attempt([&] { return loaded_topic(client_, topic); });
+      if (!found && found.error().status == exit_status::not_found) continue;  // deleted since it was assigned
+      if (!found) throw failure(found.error());
+      auto& partitions = existing[topic] = assigned.second;
+      // The offsets of a deleted topic say nothing about a new one of its name.
+      const uuid before = std::exchange(topic_ids_[topic], (*found)->id);
+      if (before.is_zero() || before == (*found)->id || group_) continue;
       for (auto* offsets : {&was, &written_})
         std::erase_if(*offsets, [&](const auto& o) { return o.first.first == topic; });
-
       std::erase_if(partitions, [&](partition_id p) { return client_.metadata().partition(topic, p) == nullptr; });
       wanted_.refresh_soon();
     }
-    auto begins = list_offsets(client_, topic, partitions, earliest_offset);
-    auto ends = list_offsets(client_, topic, partitions, latest_offset);
-    auto starts = options_.start ? resolve(client_, topic, partitions, *options_.start) : ends;
+    return existing;
+  }
+
+  void add_partitions(const partitions_by_topic& partitions, committed_offsets& was) {
+    auto begins = list_offsets(client_, partitions, earliest_offset);
+    auto ends = list_offsets(client_, partitions, latest_offset);
+    auto starts = options_.start ? resolve(client_, partitions, *options_.start) : ends;
     if (options_.first_position && !has_begun_) {
-      for (const auto& [p, first] : resolve(client_, topic, partitions, *options_.first_position))
-        was[{topic, p}] = first;
+      for (const auto& [topic, firsts] : resolve(client_, partitions, *options_.first_position)) {
+        for (const auto& [p, first] : firsts) was[{topic, p}] = first;
+      }
     }
-    for (const partition_id p : partitions) {
-      // All records of a partition that was made after the start are new to a reader.
-      if (!group_ && has_begun_) was.try_emplace({topic, p}, begins[p]);
-      const auto at = was.find({topic, p});
-      const bool is_there = at != was.end() && at->second >= begins[p] && at->second <= ends[p];
-      const auto name = "topic '" + topic + "' partition " + std::to_string(p.value());
-      if (!is_there && !options_.start)
-        throw usage(name + " has no valid offset to resume from, and the reset policy is none");
-      if (at != was.end() && at->second > ends[p] && options_.rejects_offset_after_end) {
-        throw failure(exit_status::failed,
-                      name + " ends at offset " + std::to_string(ends[p].value()) + ", before the group's offset " +
-                          std::to_string(at->second.value()),
-                      "choose a position with --from, or run: jackdaw group reset");
+    for (const auto& [topic, ids] : partitions) {
+      for (const partition_id p : ids) {
+        const partition_bounds log{begins[topic][p], ends[topic][p], starts[topic][p]};
+        // All records of a partition that was made after the start are new to a reader.
+        if (!group_ && has_begun_) was.try_emplace({topic, p}, log.begin);
+        fetcher_->add(topic, p, start_of_partition(ctx_, options_, {topic, p}, log, was));
       }
-      const bool resumes = is_there || (at != was.end() && at->second < begins[p] && options_.resumes_at_log_start);
-      const offset from = std::clamp(resumes ? at->second : starts[p], begins[p], std::max(begins[p], ends[p]));
-      if (at != was.end() && !is_there) {
-        ctx_.note(name + " has no offset " + std::to_string(at->second.value()) +
-                  (group_ ? " (the group's position is out of range)" : "") + "; resetting to offset " +
-                  std::to_string(from.value()));
-      }
-      fetcher_->add(topic, p, from);
     }
   }
 

@@ -94,11 +94,11 @@ group_description described_or_dead(coordinators& directory, const std::string& 
 
 std::vector<group_description> described_groups(context& ctx, const given_flags& given, coordinators& directory,
                                                 const group_kind& kind) {
-  const auto names = named_groups(ctx, given, kind);
-  directory.find(names);
   std::vector<group_description> all;
-  for (const auto& name : names) {
-    auto group = described_or_dead(directory, name, kind);
+  for (auto& [name, described] : describe_groups_or_none(directory, named_groups(ctx, given, kind))) {
+    if (!described) throw failure(described.error());
+    auto& group = *described;
+    require_kind(group, kind);
     if (group.state != "Dead") {
       all.push_back(std::move(group));
     } else if (!given.has("--all-groups")) {

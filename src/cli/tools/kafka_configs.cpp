@@ -62,13 +62,12 @@ std::string_view source_named(std::int8_t source) {
   return names[source > 0 && source < std::ssize(names) ? source : 0];
 }
 
-void print_resource(context& ctx, const given_flags& given, const config_entity& e, const resource& of) {
+void print_configs(const given_flags& given, const config_entity& e, const resource& of,
+                   std::vector<described_config>& configs) {
   const bool wants_all = given.has("--all");
-  auto answered = describe_configs(ctx.client(), of, false);
   context::print(of.name.empty() ? "Default configs for brokers in the cluster are:\n"
                                  : fmt::format("{} configs for {} {} are:\n", wants_all ? "All" : "Dynamic",
                                                e.singular(), of.name));
-  auto& configs = answered.body.results.front().configs;
   std::ranges::sort(configs, {}, &described_config::name);
   for (const auto& c : configs) {
     if (!wants_all && of.type != resource_type::broker_logger && c.config_source != of.own_source()) continue;
@@ -78,6 +77,11 @@ void print_resource(context& ctx, const given_flags& given, const config_entity&
     context::print(fmt::format("  {}={} sensitive={} synonyms={{{}}}\n", c.name, c.value.value_or("null"),
                                c.is_sensitive, fmt::join(synonyms, ", ")));
   }
+}
+
+void print_resource(context& ctx, const given_flags& given, const config_entity& e, const resource& of) {
+  auto response = describe_configs(ctx.client(), of, false);
+  print_configs(given, e, of, response.body.results.front().configs);
 }
 
 // An empty name is the brokers' default.
@@ -113,7 +117,14 @@ void describe_resources(context& ctx, const given_flags& given, const config_ent
     return context::print(
         fmt::format("The {} '{}' doesn't exist and doesn't have dynamic config.\n", e.singular(), *e.name));
   if (e.name || e.is_default) return print_resource(ctx, given, e, resource_of(given, type, e.name.value_or("")));
-  for (auto& name : names_of_type(ctx, type)) print_resource(ctx, given, e, resource_of(given, type, std::move(name)));
+  const auto names = names_of_type(ctx, type);
+  if (type == resource_type::broker) {
+    for (const auto& name : names) print_resource(ctx, given, e, resource_of(given, type, name));
+    return;
+  }
+  describe_each_resource(ctx.client(), type, names, /*with_synonyms=*/true, [&](described_resource& described) {
+    print_configs(given, e, resource_of(given, type, std::string(described.resource_name)), described.configs);
+  });
 }
 
 void print_quotas(context& ctx, const entities& all) {

@@ -24,8 +24,36 @@ void list(context& ctx, const given_flags& given) {
   context::print(given.has("--type") || given.has("--state") ? rows.with_spaces() : names);
 }
 
-padded_rows offset_rows(coordinators& directory, const group_description& group, bool is_verbose) {
-  const auto commits = fetch_commits_with_epochs(directory, group.name);
+struct group_progress {
+  std::map<std::string, commits_with_epochs> commits;
+  committed_offsets ends;
+};
+
+// Commits are read first, so that no lag is negative.
+group_progress read_progress(coordinators& directory, const std::vector<group_description>& groups) {
+  std::vector<std::string> names;
+  names.reserve(groups.size());
+  for (const auto& group : groups) names.push_back(group.name);
+  group_progress out;
+  if (auto fetched = attempt([&] { return fetch_commits_with_epochs(directory, names); }))
+    out.commits = std::move(*fetched);
+  std::set<topic_partition> partitions;
+  for (const auto& group : groups) {
+    // A separate request follows a coordinator that has moved, or reports the error.
+    if (!out.commits.contains(group.name)) out.commits[group.name] = fetch_commits_with_epochs(directory, group.name);
+    for (const auto& [tp, commit] : out.commits[group.name]) partitions.insert(tp);
+    for (const auto& m : group.members) {
+      for (const auto& [topic, ids] : m.assigned) {
+        for (const partition_id p : ids) partitions.emplace(topic, p);
+      }
+    }
+  }
+  out.ends = log_ends(directory.client(), partitions);
+  return out;
+}
+
+padded_rows offset_rows(const group_progress& progress, const group_description& group, bool is_verbose) {
+  const auto& commits = progress.commits.at(group.name);
   // First the members' partitions, the member with the most on top; then those that only have an offset.
   std::vector<const group_member_description*> members;
   for (const auto& m : group.members) members.push_back(&m);
@@ -40,7 +68,6 @@ padded_rows offset_rows(coordinators& directory, const group_description& group,
   }
   for (const auto& [tp, commit] : commits)
     if (partitions.insert(tp).second) order.emplace_back(tp, &no_member);
-  const auto ends = log_ends(directory.client(), partitions);
   padded_rows rows({{"GROUP"},
                     {"TOPIC"},
                     {"PARTITION", 10},
@@ -54,7 +81,7 @@ padded_rows offset_rows(coordinators& directory, const group_description& group,
   for (const auto& [tp, m] : order) {
     const auto commit = commits.contains(tp) ? commits.at(tp) : commit_with_epoch{no_offset, leader_epoch{-1}};
     const auto at = commit.at.value();
-    const auto end = offset_in(ends, tp);
+    const auto end = offset_in(progress.ends, tp);
     rows.add({group.name, tp.first, std::to_string(tp.second.value()), or_dash(commit.epoch.value()), or_dash(at),
               or_dash(end), at < 0 || end < 0 ? "-" : std::to_string(end - at), or_dash(m->id), host_text(*m),
               or_dash(m->client_id)});
@@ -103,10 +130,12 @@ void describe(context& ctx, const given_flags& given) {
   const auto view = chosen_view(given, "--offsets --members --state");
   const bool is_verbose = given.has("--verbose");
   coordinators directory(connect(ctx, given));
-  for (const auto& group : described_groups(ctx, given, directory, consumer_kind)) {
+  const auto groups = described_groups(ctx, given, directory, consumer_kind);
+  const auto progress = view == "--offsets" ? read_progress(directory, groups) : group_progress();
+  for (const auto& group : groups) {
     const auto rows = view == "--members" ? member_rows(group, is_verbose)
                       : view == "--state" ? state_rows(directory.client(), group, is_verbose)
-                                          : offset_rows(directory, group, is_verbose);
+                                          : offset_rows(progress, group, is_verbose);
     warn_of_state(group, consumer_kind);
     context::print('\n' + rows.with_spaces());
   }

@@ -49,11 +49,14 @@ void remove(context& ctx, const given_flags& given) {
   const auto offsets = read_offsets(given.value("--offset-json-file"));
   auto& client = ctx.client();
   context::print("Executing records delete operation\nRecords delete operation completed:\n");
-  for (const auto& [tp, before] : offsets) {
-    const auto start = delete_records(client, tp.first, {{tp.second, before}}).at(tp.second);
-    context::print(fmt::format("partition: {}-{}\t{}\n", tp.first, tp.second.value(),
-                               start ? fmt::format("low_watermark: {}", start->value())
-                                     : "error: " + group_tools::sentence_of(start.error())));
+  std::map<std::string, std::map<partition_id, offset>> by_topic;
+  for (const auto& [tp, before] : offsets) by_topic[tp.first][tp.second] = before;
+  for (const auto& [topic, before] : by_topic) {
+    for (const auto& [p, start] : delete_records(client, topic, before)) {
+      context::print(fmt::format("partition: {}-{}\t{}\n", topic, p.value(),
+                                 start ? fmt::format("low_watermark: {}", start->value())
+                                       : "error: " + group_tools::sentence_of(start.error())));
+    }
   }
 }
 

@@ -60,25 +60,41 @@ std::int64_t given_time(const given_flags& given) {
   return named != names.end() ? -1 - (named - names.begin()) : *given.number("--time");
 }
 
-void print_offsets(net::client& client, const std::string& topic, std::vector<partition_id> partitions,
-                   std::int64_t time) {
-  const auto skip = [&topic](partition_id p, std::string_view why) {
-    fmt::print(stderr, "Skip getting offsets for topic-partition {}:{} due to error: {}\n", topic, p.value(), why);
-  };
-  std::erase_if(partitions, [&](partition_id p) {
-    const auto* known = client.metadata().partition(topic, p);
-    const bool has_leader = known != nullptr && known->leader.value() >= 0;
-    if (!has_leader) skip(p, "the partition has no leader");
-    return !has_leader;
-  });
-  const auto found = attempt([&] { return list_offsets(client, topic, partitions, time); });
-  if (!found) {
-    if (found.error().code == protocol::error_code::none) throw failure(found.error());
-    for (const partition_id p : partitions) skip(p, found.error().text);
-    return;
+void report_skipped(const std::string& topic, partition_id p, std::string_view why) {
+  fmt::print(stderr, "Skip getting offsets for topic-partition {}:{} due to error: {}\n", topic, p.value(), why);
+}
+
+// Returns a broker's rejection, in which case nothing was printed.
+std::optional<failure> print_offsets(net::client& client, const partitions_by_topic& partitions, std::int64_t time) {
+  const auto found = attempt([&] { return list_offsets(client, partitions, time); });
+  if (!found && found.error().code == protocol::error_code::none) throw failure(found.error());
+  if (!found) return found.error();
+  for (const auto& [topic, offsets] : *found) {
+    for (const auto& [p, at] : offsets)
+      if (at.value() >= 0) context::print(fmt::format("{}:{}:{}\n", topic, p.value(), at.value()));
   }
-  for (const auto& [p, at] : *found)
-    if (at.value() >= 0) context::print(fmt::format("{}:{}:{}\n", topic, p.value(), at.value()));
+  return std::nullopt;
+}
+
+void print_selected(net::client& client, const std::map<std::string, std::set<partition_id>>& selected,
+                    std::int64_t time) {
+  partitions_by_topic online;
+  for (const auto& [topic, partitions] : selected) {
+    for (const partition_id p : partitions) {
+      if (client.metadata().partition(topic, p)->leader.value() >= 0) {
+        online[topic].push_back(p);
+      } else {
+        report_skipped(topic, p, "the partition has no leader");
+      }
+    }
+  }
+  if (!print_offsets(client, online, time)) return;
+  // One topic's error must not hide the offsets of the others.
+  for (const auto& [topic, partitions] : online) {
+    const auto rejected = print_offsets(client, partitions_by_topic{{topic, partitions}}, time);
+    if (!rejected) continue;
+    for (const partition_id p : partitions) report_skipped(topic, p, rejected->text);
+  }
 }
 
 void get_offsets(context& ctx, const given_flags& given) {
@@ -98,8 +114,7 @@ void get_offsets(context& ctx, const given_flags& given) {
   }
   if (selected.empty())
     throw failure{exit_status::not_found, "Could not match any topic-partitions with the specified filters"};
-  for (const auto& [topic, partitions] : selected)
-    print_offsets(client, topic, {partitions.begin(), partitions.end()}, time);
+  print_selected(client, selected, time);
 }
 
 }  // namespace

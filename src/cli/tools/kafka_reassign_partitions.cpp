@@ -85,8 +85,8 @@ void generate(context& ctx, const given_flags& given) {
     brokers.emplace_back(id);
   }
   auto& client = ctx.client();
-  for (const auto& topic : *topics) find_topic(client, topic);
   need(client.refresh_metadata(*topics));
+  for (const auto& topic : *topics) loaded_topic(client, topic);
   check_brokers(client, brokers);
   auto moves = spread_topics(client.metadata(), *topics, brokers, !given.has("--disable-rack-aware"));
   say("Current partition replica assignment");

@@ -25,6 +25,10 @@ void print_offsets(coordinators& directory, const group_description& group, bool
     }
   }
   const auto ends = log_ends(directory.client(), partitions);
+  partitions_by_topic uncommitted;
+  for (const auto& [tp, end] : ends)
+    if (end.value() >= 0 && !commits.contains(tp)) uncommitted[tp.first].push_back(tp.second);
+  auto starts = list_offsets(directory.client(), uncommitted, earliest_offset);
   padded_rows rows({{"GROUP"},
                     {"TOPIC"},
                     {"PARTITION", 10},
@@ -36,9 +40,7 @@ void print_offsets(coordinators& directory, const group_description& group, bool
     const auto commit = commits.contains(tp) ? commits.at(tp) : commit_with_epoch{no_offset, leader_epoch{-1}};
     const auto end = offset_in(ends, tp);
     // Without a commit the whole log is left to read.
-    const auto from = commit.at != no_offset || end < 0
-                          ? commit.at
-                          : list_offsets(directory.client(), tp.first, {tp.second}, earliest_offset)[tp.second];
+    const auto from = commit.at != no_offset || end < 0 ? commit.at : starts[tp.first][tp.second];
     rows.add({group.name, tp.first, std::to_string(tp.second.value()), or_dash(commit.at.value()),
               or_dash(commit.epoch.value()), or_dash(end), end < 0 ? "-" : std::to_string(end - from.value())});
   }

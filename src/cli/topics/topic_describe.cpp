@@ -50,20 +50,36 @@ struct tier_sizes {
   cell remote_bytes;
 };
 
+using settings = std::vector<std::pair<std::string, std::string>>;
+
+struct described_topic {
+  net::topic_metadata metadata;
+  settings own;
+  std::map<partition_id, offset> first;
+  std::map<partition_id, offset> end;
+  std::map<partition_id, tier_sizes> sizes;
+
+  bool is_tiered() const { return std::ranges::count(own, settings::value_type{"remote.storage.enable", "true"}) != 0; }
+};
+using described_topics = std::map<std::string, described_topic>;
+
 // These require DESCRIBE on the cluster and a reachable leader, which the rest of the output does not.
-std::map<partition_id, tier_sizes> read_tier_sizes(context& ctx, const net::topic_metadata& topic) {
+void add_tier_sizes(context& ctx, described_topics& topics) {
   const auto size = [&ctx](std::int64_t bytes) {
     return ctx.is_json() ? cell{bytes} : cell{format_bytes(static_cast<double>(bytes))};
   };
   std::set<broker_id> leaders;
-  std::map<partition_id, broker_id> leader_by_partition;
+  std::map<topic_partition, broker_id> leader_by_partition;
   std::set<topic_partition> partitions;
-  for (const auto& p : topic.partitions) {
-    if (p.leader.value() >= 0) leaders.insert(p.leader);
-    leader_by_partition[p.id] = p.leader;
-    partitions.emplace(topic.name, p.id);
+  for (const auto& [name, topic] : topics) {
+    if (!topic.is_tiered()) continue;
+    for (const auto& p : topic.metadata.partitions) {
+      if (p.leader.value() >= 0) leaders.insert(p.leader);
+      leader_by_partition[{name, p.id}] = p.leader;
+      partitions.emplace(name, p.id);
+    }
   }
-  std::map<partition_id, tier_sizes> sizes;
+  if (leaders.empty()) return;
   for (const auto& [broker, directories] : read_directories(ctx.client(), leaders, partitions)) {
     if (!directories) {
       ctx.note("sizes are unavailable: " + directories.error().text);
@@ -72,54 +88,56 @@ std::map<partition_id, tier_sizes> read_tier_sizes(context& ctx, const net::topi
     for (const auto& directory : *directories) {
       for (const auto& replica : directory.replicas) {
         const partition_id id{replica.partition};
-        if (replica.is_future || leader_by_partition[id] != broker) continue;
-        sizes[id].local_bytes = size(replica.size_bytes);
-        if (replica.remote_bytes) sizes[id].remote_bytes = size(*replica.remote_bytes);
+        if (replica.is_future || leader_by_partition[{replica.topic, id}] != broker) continue;
+        auto& sizes = topics[replica.topic].sizes[id];
+        sizes.local_bytes = size(replica.size_bytes);
+        if (replica.remote_bytes) sizes.remote_bytes = size(*replica.remote_bytes);
       }
     }
   }
-  return sizes;
 }
 
-table partition_rows(context& ctx, const net::topic_metadata& topic, bool with_offsets, bool is_tiered) {
+void add_offset_ranges(net::client& client, described_topics& topics) {
+  partitions_by_topic partitions;
+  for (const auto& [name, topic] : topics) partitions[name] = all_partitions(topic.metadata);
+  for (auto& [name, found] : list_offsets(client, partitions, earliest_offset)) topics[name].first = std::move(found);
+  for (auto& [name, found] : list_offsets(client, partitions, latest_offset)) topics[name].end = std::move(found);
+}
+
+described_topics read_descriptions(context& ctx, const std::vector<std::string>& names, bool with_offsets) {
   auto& client = ctx.client();
+  described_topics topics;
+  for (const auto& name : names) topics[name].metadata = *client.metadata().topic(name);
+  const auto add_settings = [&topics](const described_resource& described) {
+    auto& own = topics[std::string(described.resource_name)].own;
+    for (const auto& config : described.configs) {
+      if (config.config_source == source_topic) own.emplace_back(config.name, config.value.value_or(""));
+    }
+  };
+  describe_each_resource(client, resource_type::topic, topic_names_in(topics), /*with_synonyms=*/false, add_settings);
+  if (with_offsets) add_offset_ranges(client, topics);
+  add_tier_sizes(ctx, topics);
+  return topics;
+}
+
+table partition_rows(described_topic& topic, bool with_offsets) {
   std::vector<column> columns{{"partition"}, {"leader"}, {"epoch"}, {"replicas"}, {"in_sync"}, {"offline"}};
-  std::map<partition_id, offset> first;
-  std::map<partition_id, offset> end;
-  if (with_offsets) {
-    columns.insert(columns.end(), {{"first"}, {"end"}, {"records"}});
-    auto begins = list_offsets(client, topic.name, all_partitions(topic), earliest_offset);
-    auto ends = list_offsets(client, topic.name, all_partitions(topic), latest_offset);
-    first = std::move(begins);
-    end = std::move(ends);
-  }
-  std::map<partition_id, tier_sizes> sizes;
-  if (is_tiered) {
-    columns.insert(columns.end(), {{"local_size"}, {"remote_size"}});
-    sizes = read_tier_sizes(ctx, topic);
-  }
+  if (with_offsets) columns.insert(columns.end(), {{"first"}, {"end"}, {"records"}});
+  const bool is_tiered = topic.is_tiered();
+  if (is_tiered) columns.insert(columns.end(), {{"local_size"}, {"remote_size"}});
   table rows(std::move(columns));
-  for (const auto& p : topic.partitions) {
+  for (const auto& p : topic.metadata.partitions) {
     std::vector<cell> row{std::int64_t{p.id.value()}, leader_of(p),       std::int64_t{p.epoch.value()},
                           numbers(p.replicas),        numbers(p.in_sync), numbers(p.offline)};
     if (with_offsets) {
-      row.insert(row.end(), {first[p.id].value(), end[p.id].value(), end[p.id] - first[p.id]});
+      const offset first = topic.first[p.id];
+      const offset end = topic.end[p.id];
+      row.insert(row.end(), {first.value(), end.value(), end - first});
     }
-    if (is_tiered) row.insert(row.end(), {sizes[p.id].local_bytes, sizes[p.id].remote_bytes});
+    if (is_tiered) row.insert(row.end(), {topic.sizes[p.id].local_bytes, topic.sizes[p.id].remote_bytes});
     rows.add(std::move(row));
   }
   return rows;
-}
-
-using settings = std::vector<std::pair<std::string, std::string>>;
-
-settings own_settings(context& ctx, const std::string& topic) {
-  auto answered = describe_configs(ctx.client(), {resource_type::topic, topic}, false);
-  settings out;
-  for (const auto& config : answered.body.results.front().configs) {
-    if (config.config_source == source_topic) out.emplace_back(config.name, config.value.value_or(""));
-  }
-  return out;
 }
 
 // Unlike a denied request, this check is not logged as an authorization failure.
@@ -189,7 +207,7 @@ std::vector<std::string> names_to_describe(net::client& client, const describe_t
     }
     return all;
   }
-  for (const auto& name : o.names) find_topic(client, name);
+  find_topics(client, o.names);
   return o.names;
 }
 
@@ -197,21 +215,20 @@ void describe(context& ctx, const describe_topics_options& o) {
   auto& client = ctx.client();
   auto names = names_to_describe(client, o);
   const auto mirrors = read_only_mirrors(client);
+  auto topics = read_descriptions(ctx, names, o.offsets);
   protocol::json_printer json;
   json.begin_array();
   bool first = true;
   for (const auto& name : names) {
-    const net::topic_metadata topic = *client.metadata().topic(name);
-    auto own = own_settings(ctx, name);
-    const bool is_tiered = std::ranges::count(own, settings::value_type{"remote.storage.enable", "true"}) != 0;
-    auto rows = partition_rows(ctx, topic, o.offsets, is_tiered);
+    auto& topic = topics[name];
+    const auto rows = partition_rows(topic, o.offsets);
     const auto found = std::ranges::lower_bound(mirrors, name, {}, &mirror_description::topic);
     const auto* mirror = found != mirrors.end() && found->topic == name ? &*found : nullptr;
     if (ctx.is_json()) {
-      append_json(json, topic, own, rows, mirror);
+      append_json(json, topic.metadata, topic.own, rows, mirror);
     } else {
       if (!std::exchange(first, false)) context::print("\n");
-      print_people(ctx, topic, own, rows, mirror);
+      print_people(ctx, topic.metadata, topic.own, rows, mirror);
     }
   }
   json.end_array();
