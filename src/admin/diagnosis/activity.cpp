@@ -141,6 +141,8 @@ top_sample sample_cluster(coordinators& directory, const sample_scope& scope) {
   usage_scope wanted{.clients = true};
   auto activity = read_activity(client, ids, wanted.unreachable);
   const bool has_activity = !activity.empty();
+  // While a request timed out, the partitions of its broker have probably got new leaders.
+  if (!wanted.unreachable.empty()) need(client.refresh_metadata(std::nullopt));
   for (auto& b : out.brokers) {
     if (auto found = activity.extract(b.id)) b.activity = std::move(found.mapped());
   }

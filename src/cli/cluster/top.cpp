@@ -4,6 +4,7 @@
 #include "jackdaw/admin/activity.hpp"
 #include "jackdaw/admin/arguments.hpp"
 #include "jackdaw/admin/groups.hpp"
+#include "jackdaw/admin/offsets.hpp"
 #include "kit/terminal.hpp"
 #include "kit/verbs.hpp"
 #include "top_view.hpp"
@@ -94,6 +95,8 @@ void top(context& ctx, const top_options& o) {
   auto interval = need(parse_duration_ms(o.interval));
   if (interval < 100) throw usage("--interval must be at least 100ms");
   auto selection = parse_selection(o.topics);
+  // A sample can be completed as soon as the cluster has fenced a stalled broker.
+  if (!ctx.is_timeout_given) ctx.timeout = std::to_string(succession_time.count()) + "s";
   auto& client = ctx.client();
   catch_interrupts();
   sampler samples{coordinators(client), {std::move(selection), o.groups, o.internal}};

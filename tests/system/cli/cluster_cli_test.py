@@ -3,6 +3,7 @@
 import json
 import os
 import pathlib
+import signal
 import subprocess
 import tempfile
 import time
@@ -139,6 +140,13 @@ class ClusterCommandLine(unittest.TestCase):
         self.assertIn('--yes', said.stderr)
         self.assertEqual(self.rows('topic', 'elect', 'orders:0', '--unclean', '--yes'),
                          [{'topic': 'orders', 'partition': 0, 'result': 'not needed'}])
+
+    def test_top_shows_the_partitions_that_a_paused_broker_led(self):
+        self.nodes.create_topic('orders', 6)
+        controller = self.nodes.controller()
+        self.nodes.signal(next(node for node in NODES if node != controller), signal.SIGSTOP)
+        view = self.rows('-b', f'127.0.0.1:{self.nodes.ports[controller]}', 'top', '--once', '-i', '100ms')
+        self.assertEqual(len(view['partitions']), 6)
 
 
 if __name__ == '__main__':
