@@ -2,6 +2,7 @@
 
 #include <set>
 #include <string>
+#include <utility>
 
 #include "jackdaw/controller/mirror_access.hpp"
 
@@ -81,8 +82,24 @@ bool acl_filter::fits(const acl& entry) const noexcept {
 
 std::vector<acl> find_acls(const metadata::image& image, const acl_filter& filter) {
   std::vector<acl> found;
-  for (const auto& [entry, there] : image.acls()) {
-    if (filter.fits(entry)) found.push_back(entry);
+  const auto& all = image.acls();
+  if (!filter.name || filter.pattern == pattern_type::match) {
+    for (const auto& [entry, there] : all) {
+      if (filter.fits(entry)) found.push_back(entry);
+    }
+    return found;
+  }
+  // Tools send one filter for each ACL that they delete, so a filter with a name must not scan all ACLs.
+  for (auto type = std::to_underlying(resource_type::topic); type <= std::to_underlying(resource_type::user); ++type) {
+    for (const auto pattern : {pattern_type::literal, pattern_type::prefixed}) {
+      const metadata::acl_place first{resource_type{type}, pattern, *filter.name, filter.principal.value_or("")};
+      for (auto at = all.lower_bound(first); at != all.end(); ++at) {
+        const acl& entry = at.key();
+        if (entry.type != first.type || entry.pattern != pattern || entry.name != first.name) break;
+        if (filter.principal && entry.principal != *filter.principal) break;
+        if (filter.fits(entry)) found.push_back(entry);
+      }
+    }
   }
   return found;
 }

@@ -73,6 +73,17 @@ TEST(acl_filters, names_by_their_patterns) {
   EXPECT_EQ(found(c, {.operation = acl_operation::write}), 0U) << "a filter's operation is the entry's, not implied";
 }
 
+TEST(acl_filters, a_name_selects_all_resource_types_and_principals_unless_they_are_given) {
+  cluster c;
+  auto group = reads_topic();
+  group.resource_type = 3;
+  c.apply(create(c, {reads_topic(), group, reads_topic("orders", "User:bob"), reads_topic("orders2")}).records);
+  EXPECT_EQ(found(c, {.name = "orders"}), 3U);
+  EXPECT_EQ(found(c, {.name = "orders", .principal = "User:ann"}), 2U);
+  EXPECT_EQ(found(c, {.name = "orders", .principal = "User:b"}), 0U);
+  EXPECT_EQ(found(c, {.type = resource_type::group, .name = "orders"}), 1U);
+}
+
 TEST(delete_acls, each_filter_tells_what_it_found_and_an_entry_goes_once) {
   cluster c;
   c.apply(create(c, {reads_topic("a"), reads_topic("b")}).records);
