@@ -22,7 +22,7 @@ RE2::Options filter_options() {
 
 template <class List, class One>
 bool has(const List& list, const One& one) {
-  return list.empty() || std::find(list.begin(), list.end(), one) != list.end();
+  return list.empty() || list.contains(one);
 }
 
 }  // namespace

@@ -2,10 +2,11 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
+#include <set>
 #include <string>
 #include <string_view>
-#include <vector>
 
 #include "jackdaw/base/time.hpp"
 #include "jackdaw/coordinator/transactions/transaction_table.hpp"
@@ -18,8 +19,8 @@ bool is_state_name(std::string_view name) noexcept;
 
 class transaction_filter {
  public:
-  std::vector<std::string> states;         // by their names; empty: all
-  std::vector<std::int64_t> producer_ids;  // empty: all
+  std::set<std::string, std::less<>> states;  // by their names; empty: all
+  std::set<std::int64_t> producer_ids;        // empty: all
   // Only transactions that began longer ago; an id without a transaction counts as very old. Negative: all.
   std::int64_t longer_than_ms = -1;
 

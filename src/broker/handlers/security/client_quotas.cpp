@@ -56,6 +56,17 @@ class entity_filter {
     return {};
   }
 
+  // The only entity that can match, if there is just one.
+  std::optional<metadata::quota_entity> exact_entity() const {
+    if (!request_.strict) return std::nullopt;
+    metadata::quota_entity entity;
+    for (const auto& c : request_.components) {
+      if (static_cast<match_type>(c.match_type) == match_type::any) return std::nullopt;
+      entity.parts[std::string(c.entity_type)] = c.match;
+    }
+    return entity;
+  }
+
   bool matches(const metadata::quota_entity& entity) const {
     if (request_.strict && entity.parts.size() != request_.components.size()) return false;
     return std::all_of(request_.components.begin(), request_.components.end(), [&entity](const auto& c) {
@@ -130,7 +141,11 @@ void handle_describe_client_quotas(request_ptr r) {
   message.error_message = "";
   auto& rows = message.entries.emplace();
   const auto image = r->home().image;
-  for (const auto& [entity, values] : image->quotas()) {
+  const auto& all = image->quotas();
+  const auto exact = filter.exact_entity();
+  for (auto at = exact ? all.lower_bound(*exact) : all.begin(); at != all.end(); ++at) {
+    const auto [entity, values] = *at;
+    if (exact && entity != *exact) break;
     if (!filter.matches(entity)) continue;
     auto& row = rows.emplace_back();
     add_entity(row, *r, entity);

@@ -135,11 +135,11 @@ void handle_list_transactions(request_ptr r) {
   if (!r->decode(asked)) return;
   protocol::list_transactions_response none;
   coordinator::transaction_filter filter;
-  filter.producer_ids.assign(asked.producer_id_filters.begin(), asked.producer_id_filters.end());
+  filter.producer_ids.insert(asked.producer_id_filters.begin(), asked.producer_id_filters.end());
   filter.longer_than_ms = asked.duration_filter;
   for (const auto state : asked.state_filters) {
     if (!coordinator::is_state_name(state)) none.unknown_state_filters.push_back(state);
-    filter.states.emplace_back(state);
+    filter.states.emplace(state);
   }
   const auto pattern = asked.transactional_id_pattern.value_or("");
   if (!pattern.empty() && !filter.set_pattern(pattern)) {
