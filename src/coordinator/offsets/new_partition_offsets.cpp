@@ -21,6 +21,14 @@ const stored_offset* find_any_offset(const group_entry& group, const new_partiti
   return nullptr;
 }
 
+// Skips the topics from index `from` on that sort before the group's next offset. Returns the size if none is left.
+std::size_t next_candidate(const group_entry& group, const std::vector<new_partitions>& sorted, std::size_t from) {
+  const auto next = group.offsets().lower_bound(offset_key{sorted[from].topic, partition_id{0}});
+  if (next == group.offsets().end()) return sorted.size();
+  const auto found = std::ranges::lower_bound(sorted, next.key().topic, {}, &new_partitions::topic);
+  return static_cast<std::size_t>(found - sorted.begin());
+}
+
 // A share group that sets share.auto.offset.reset has chosen its start position.
 bool needs_share_start(const group_runtime& groups, const std::string& name, const new_partitions& added) {
   const auto* group = stored_as<stored_share_group>(groups.newest().find(name));
@@ -55,13 +63,20 @@ void add_initial_offsets(const group_runtime& groups, const std::string& name, c
 
 }  // namespace
 
+new_partition_offsets::new_partition_offsets(std::vector<new_partitions> topics) : topics_(std::move(topics)) {
+  std::ranges::sort(topics_, {}, &new_partitions::topic);
+}
+
 bool new_partition_offsets::find_next_group(const group_runtime& groups) {
   const auto& all = groups.newest().groups();
   auto at = all.lower_bound(last_group_.value_or(std::string()));
   if (at != all.end() && at.key() == last_group_) ++at;
   if (at == all.end()) return false;
   last_group_ = at.key();
+  const bool is_share_group = stored_as<stored_share_group>(at.value().get()) != nullptr;
   for (std::size_t i = 0; i < topics_.size(); ++i) {
+    if (!is_share_group) i = next_candidate(*at.value(), topics_, i);
+    if (i == topics_.size()) break;
     const auto& added = topics_[i];
     if (find_any_offset(*at.value(), added) == nullptr && !needs_share_start(groups, at.key(), added)) continue;
     remaining_.push_back({at.key(), i, added.first});

@@ -36,6 +36,22 @@ TEST_F(new_partitions, start_at_zero_for_the_groups_that_have_offsets_for_the_to
   EXPECT_EQ(committed(b, "unrelated", "t", 2), -1);
 }
 
+TEST_F(new_partitions, of_several_topics_start_at_zero_for_their_own_groups) {
+  test_broker b(2);
+  for (const auto* name : {"a", "b", "c", "d", "e"}) ASSERT_EQ(create_topic(b, name), error_code::none);
+  for (const auto* name : {"b", "c", "e"}) ASSERT_EQ(commit(b, "reader", {}, name, 0, 7), error_code::none);
+  protocol::create_partitions_request asked;
+  for (const auto* name : {"e", "a", "d", "c"}) {
+    auto& topic = asked.topics.emplace_back();
+    topic.name = name;
+    topic.count = 2;
+    topic.assignments.reset();
+  }
+  b.call<protocol::create_partitions_response>(3, asked);
+  for (const auto* name : {"c", "e"}) EXPECT_EQ(committed(b, "reader", name, 1), 0) << name;
+  for (const auto* name : {"a", "b", "d"}) EXPECT_EQ(committed(b, "reader", name, 1), -1) << name;
+}
+
 TEST_F(new_partitions, a_validation_or_a_rejected_request_stores_no_offsets) {
   test_broker b(2, {"jackdaw.memory.groups.bytes=1048576"});
   ASSERT_EQ(create_topic(b, "t"), error_code::none);

@@ -9,7 +9,6 @@
 #include <deque>
 #include <optional>
 #include <string>
-#include <utility>
 #include <vector>
 
 #include "jackdaw/coordinator/group_coordinator.hpp"
@@ -26,7 +25,7 @@ struct new_partitions {
 // One request's work, in steps of bounded size: first find_next_group(), then propose_next().
 class new_partition_offsets {
  public:
-  explicit new_partition_offsets(std::vector<new_partitions> topics) : topics_(std::move(topics)) {}
+  explicit new_partition_offsets(std::vector<new_partitions> topics);
 
   // False when all groups have been visited, or their new offsets exceed the memory limit.
   bool find_next_group(const group_runtime& groups);
@@ -42,7 +41,7 @@ class new_partition_offsets {
     partition_id next;
   };
 
-  std::vector<new_partitions> topics_;
+  std::vector<new_partitions> topics_;  // sorted by name
   std::optional<std::string> last_group_;
   std::deque<group_range> remaining_;
   std::size_t bytes_ = 0;
