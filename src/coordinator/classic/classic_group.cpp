@@ -11,6 +11,12 @@ namespace jackdaw::coordinator {
 
 using protocol::error_code;
 
+namespace {
+
+constexpr std::size_t map_node_bytes = 64;
+
+}  // namespace
+
 const char* name_of(group_state s) noexcept {
   switch (s) {
     case group_state::empty: return "Empty";
@@ -42,8 +48,8 @@ classic_group::classic_group(std::string id, const stored_group& found, now_t no
     m.session_timeout_ms = s.session_timeout_ms;
     m.rebalance_timeout_ms = s.rebalance_timeout_ms;
     m.protocols = {{found.protocol_name.value_or(""), s.subscription}};
-    known_protocols_.add(m.protocols);
     m.assignment = s.assignment;
+    add_to_totals(m);
     m.is_new = false;
     m.has_synced = true;
     if (m.instance_id) static_members_[*m.instance_id] = m.id;
@@ -62,31 +68,45 @@ void classic_group::settle(settings_ref s, now_t now, group_effects& out) {
 
 void classic_group::set_protocols(const std::string& member_id, std::vector<member_protocol> protocols) {
   auto& m = members_.at(member_id);
-  known_protocols_.remove(m.protocols);
+  subtract_from_totals(m);
   m.protocols = std::move(protocols);
-  known_protocols_.add(m.protocols);
+  add_to_totals(m);
+}
+
+std::size_t classic_group::bytes_of(const std::vector<member_protocol>& protocols) noexcept {
+  std::size_t bytes = 0;
+  for (const auto& p : protocols) bytes += sizeof p + map_node_bytes + 2 * p.name.size() + p.metadata.size();
+  return bytes;
+}
+
+std::size_t classic_group::bytes_of(const member& m) noexcept {
+  auto bytes = sizeof m + map_node_bytes + 2 * m.id.size() + m.client_id.size() + m.client_host.size();
+  if (m.instance_id) bytes += 2 * map_node_bytes + 2 * m.instance_id->size() + m.id.size();
+  return bytes + m.assignment.size() + bytes_of(m.protocols);
+}
+
+std::size_t classic_group::bytes_of(const join_request& r) noexcept {
+  return sizeof(late_join) + r.member_id.size() + r.client_id.size() + r.client_host.size() + r.reason.size() +
+         (r.instance_id ? r.instance_id->size() : 0) + bytes_of(r.protocols);
 }
 
 std::size_t classic_group::bytes() const noexcept {
-  constexpr std::size_t node_bytes = 64;
-  const auto of_protocols = [](const std::vector<member_protocol>& protocols) {
-    std::size_t sum = 0;
-    for (const auto& p : protocols) sum += sizeof p + node_bytes + 2 * p.name.size() + p.metadata.size();
-    return sum;
-  };
-  std::size_t bytes = sizeof *this + id_.size() + pending_.bytes() + history_.bytes() + owners_bytes_;
-  for (const auto& [id, m] : members_) {
-    bytes += sizeof m + node_bytes + 2 * id.size() + m.client_id.size() + m.client_host.size() + m.assignment.size();
-    if (m.instance_id) bytes += 2 * node_bytes + 2 * m.instance_id->size() + id.size();
-    bytes += of_protocols(m.protocols);
-  }
-  for (const auto& late : late_joins_) {
-    const auto& r = late.request;
-    bytes += sizeof late + r.member_id.size() + r.client_id.size() + r.client_host.size() + r.reason.size() +
-             late.new_member_id.size() + of_protocols(r.protocols);
-    if (r.instance_id) bytes += r.instance_id->size();
-  }
-  return bytes;
+  return sizeof *this + id_.size() + pending_.bytes() + history_.bytes() + owners_bytes_ + members_bytes_ + late_bytes_;
+}
+
+void classic_group::add_to_totals(const member& m) {
+  known_protocols_.add(m.protocols);
+  members_bytes_ += bytes_of(m);
+}
+
+void classic_group::subtract_from_totals(const member& m) {
+  known_protocols_.remove(m.protocols);
+  members_bytes_ -= bytes_of(m);
+}
+
+void classic_group::set_assignment(member& m, blob assignment) {
+  members_bytes_ = members_bytes_ - m.assignment.size() + assignment.size();
+  m.assignment = std::move(assignment);
 }
 
 const blob& classic_group::subscription(const member& m) const {
@@ -169,6 +189,7 @@ void classic_group::disband(error_code why, group_effects& out) {
   late_leaves_.clear();
   members_.clear();
   known_protocols_.clear();
+  members_bytes_ = late_bytes_ = 0;
   static_members_.clear();
   pending_.clear();
   state_ = group_state::dead;
@@ -266,7 +287,9 @@ std::int32_t classic_group::longest_rebalance_timeout_ms() const {
 
 void classic_group::check() const {
   std::size_t with_instances = 0;
+  std::size_t counted_bytes = 0;
   for (const auto& [id, m] : members_) {
+    counted_bytes += bytes_of(m);
     JD_ASSERT(id == m.id, id_, id);
     JD_ASSERT(m.joining == no_waiter || state_ == group_state::preparing_rebalance, id_, id);
     JD_ASSERT(m.syncing == no_waiter || state_ == group_state::completing_rebalance, id_, id);
@@ -274,6 +297,7 @@ void classic_group::check() const {
     if (m.instance_id) ++with_instances;
   }
   JD_ASSERT(static_members_.size() == with_instances, id_, static_members_.size(), with_instances);
+  JD_ASSERT(counted_bytes == members_bytes_, id_, counted_bytes, members_bytes_);
   JD_ASSERT(!has_late() || state_ == group_state::completing_rebalance, id_);
   const bool has_members = state_ != group_state::empty && state_ != group_state::dead;
   JD_ASSERT(has_members || members_.empty(), id_);

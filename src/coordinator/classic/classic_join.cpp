@@ -38,12 +38,11 @@ std::optional<join_answer> classic_group::join(join_request r, waiter w, const s
   if (state_ == group_state::dead) return refused_join(error_code::coordinator_not_available, r.member_id);
   drop_repeated(r.protocols);
   const bool is_inside = members_.contains(r.member_id) || (r.instance_id && find_static(*r.instance_id) != nullptr);
-  const auto awaited = static_cast<std::size_t>(
-      std::count_if(members_.begin(), members_.end(), [](const auto& m) { return m.second.joining != no_waiter; }));
-  const auto counted = state_ == group_state::preparing_rebalance ? awaited : members_.size();
+  const auto is_joining = [](const auto& m) { return m.second.joining != no_waiter; };
   const bool is_in = is_inside && (state_ != group_state::preparing_rebalance || !members_.contains(r.member_id) ||
                                    members_.at(r.member_id).joining != no_waiter);
-  if (!is_in && counted >= static_cast<std::size_t>(s.max_size)) {
+  if (!is_in && std::ssize(members_) >= s.max_size &&
+      (state_ != group_state::preparing_rebalance || std::ranges::count_if(members_, is_joining) >= s.max_size)) {
     // A group that is too large already (the limit was lowered) sheds the members that join last.
     pending_.erase(r.member_id);
     return refused_join(error_code::group_max_size_reached, is_inside ? r.member_id : "");
@@ -51,6 +50,7 @@ std::optional<join_answer> classic_group::join(join_request r, waiter w, const s
   if (!supports(r.protocol_type, r.protocols))
     return refused_join(error_code::inconsistent_group_protocol, r.member_id);
   if (must_wait(r, now)) {
+    late_bytes_ += bytes_of(r) + new_member_id.size();
     late_joins_.push_back({std::move(r), w, new_member_id});
     deadline(late_until_);
     return std::nullopt;
@@ -92,6 +92,7 @@ void classic_group::add_member(join_request& r, waiter w, const std::string& id,
   m.instance_id = r.instance_id;
   m.client_id = r.client_id;
   m.client_host = r.client_host;
+  add_to_totals(m);
   if (m.instance_id) static_members_[*m.instance_id] = id;
   if (leader_.empty()) leader_ = id;
   if (state_ == group_state::preparing_rebalance) has_newcomer_ = true;
@@ -104,13 +105,13 @@ void classic_group::add_member(join_request& r, waiter w, const std::string& id,
 void classic_group::update_member(member& m, join_request& r, waiter w, now_t now, group_effects& out) {
   if (m.joining != no_waiter)
     out.answers.emplace_back(m.joining, refused_join(error_code::rebalance_in_progress, m.id));
-  known_protocols_.remove(m.protocols);
+  subtract_from_totals(m);
   m.protocols = std::move(r.protocols);
-  known_protocols_.add(m.protocols);
   m.session_timeout_ms = r.session_timeout_ms;
   m.rebalance_timeout_ms = r.rebalance_timeout_ms;
   m.client_id = r.client_id;
   m.client_host = r.client_host;
+  add_to_totals(m);
   m.joining = w;
   session_begins(m, now);
   history_.member_joined(m.id);
@@ -162,7 +163,9 @@ void classic_group::replace_member_id(const std::string& old_id, const std::stri
   if (m.joining != no_waiter) out.answers.emplace_back(m.joining, refused_join(error_code::fenced_instance_id, old_id));
   if (m.syncing != no_waiter) out.answers.emplace_back(m.syncing, refused_sync(error_code::fenced_instance_id));
   m.joining = m.syncing = no_waiter;
+  subtract_from_totals(m);
   m.id = new_id;
+  add_to_totals(m);
   if (leader_ == old_id) leader_ = new_id;
   static_members_[*m.instance_id] = new_id;
   const bool is_new = members_.insert(std::move(node)).inserted;

@@ -33,6 +33,7 @@ error_code classic_group::sync_code_of(const member& m) const {
 void classic_group::let_late_in(settings_ref s, now_t now, group_effects& out) {
   auto leaves = std::exchange(late_leaves_, {});
   auto joins = std::exchange(late_joins_, {});
+  late_bytes_ = 0;
   for (auto& cause : leaves) {
     if (state_ == group_state::preparing_rebalance) {
       history_.caused(std::move(cause), false, now);

@@ -93,7 +93,7 @@ void classic_group::complete_join(now_t now, group_effects& out) {
   }
   for (const auto& id : absent) {
     history_.member_dropped(id);
-    known_protocols_.remove(members_.at(id).protocols);
+    subtract_from_totals(members_.at(id));
     members_.erase(id);
   }
   if (!members_.empty() && !elect_leader()) return await_absent(now);
@@ -205,12 +205,12 @@ void classic_group::remember_owners() {
 }
 
 void classic_group::assign(sync_request& r) {
-  for (auto& [id, each] : members_) each.assignment.clear();
+  for (auto& [id, each] : members_) set_assignment(each, {});
   partition_owners after;
   for (auto& [id, assignment] : r.assignments) {
     const auto found = members_.find(id);
     if (found == members_.end()) continue;
-    found->second.assignment = std::move(assignment);
+    set_assignment(found->second, std::move(assignment));
     if (protocol_type_ == consumer_protocol_type) add_assignment(after, id, found->second.assignment);
   }
   if (protocol_type_ != consumer_protocol_type) return;
@@ -254,7 +254,7 @@ void classic_group::answer_sync(member& m, error_code error, now_t now, group_ef
 void classic_group::reset_assignments(error_code why, now_t now, group_effects& out) {
   is_storing_ = false;
   for (auto& [id, m] : members_) {
-    m.assignment.clear();
+    set_assignment(m, {});
     answer_sync(m, why, now, out);
   }
 }
@@ -266,7 +266,7 @@ void classic_group::remove_member(const std::string& id, rebalance_cause cause, 
   auto node = members_.extract(id);
   if (node.empty()) return;
   member& m = node.mapped();
-  known_protocols_.remove(m.protocols);
+  subtract_from_totals(m);
   cause.client_id = m.client_id;
   cause.client_host = m.client_host;
   if (m.joining != no_waiter) {

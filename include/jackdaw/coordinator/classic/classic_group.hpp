@@ -158,6 +158,13 @@ class classic_group {
 
   // Members.
   protocol::error_code check_claim(const member_claim& claim) const;
+  // A member must be subtracted from the totals while anything but its assignment changes.
+  void add_to_totals(const member& m);
+  void subtract_from_totals(const member& m);
+  void set_assignment(member& m, blob assignment);
+  static std::size_t bytes_of(const std::vector<member_protocol>& protocols) noexcept;
+  static std::size_t bytes_of(const member& m) noexcept;
+  static std::size_t bytes_of(const join_request& r) noexcept;
   void answer_sync(member& m, protocol::error_code error, now_t now, group_effects& out);
   void session_begins(member& m, now_t now);
   void deadline(time_point when) noexcept;
@@ -178,6 +185,7 @@ class classic_group {
   std::map<std::string, member> members_;              // by id
   std::map<std::string, std::string> static_members_;  // instance id -> member id
   protocol_counts known_protocols_;                    // how many members know each protocol
+  std::size_t members_bytes_ = 0;                      // a running total: bytes() is called after each request
   pending_members pending_;
   bool is_storing_ = false;    // an assignment is on its way to the log
   bool is_unsettled_ = false;  // see settle()
@@ -195,6 +203,7 @@ class classic_group {
     std::string new_member_id;
   };
   std::vector<late_join> late_joins_;
+  std::size_t late_bytes_ = 0;
   std::vector<rebalance_cause> late_leaves_;  // of members that are removed already
   time_point late_until_{};
   // The member that owned each partition in the last generation that was handed out; only until the next one is.
