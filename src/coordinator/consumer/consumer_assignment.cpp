@@ -96,24 +96,31 @@ void consumer_group::begin_epoch(consumer_draft& draft, rebalance_cause cause, n
 // Called after anything that may have changed members or topics.
 void consumer_group::update_assignment(consumer_draft& draft, const surroundings& s, now_t now) {
   const bool is_assigned = draft.head.group_epoch == draft.head.assignment_epoch;
-  const bool are_topics_new = s.topics_version != seen_topics_ || are_rights_new_;
-  if (draft.size() == 0 || (is_assigned && !are_topics_new)) {
+  const bool are_topics_new = s.topics_version != seen_topics_;
+  if (draft.size() == 0) views_.keep_only({});
+  if (draft.size() == 0 || (is_assigned && !are_topics_new && !are_rights_new_)) {
     assign_at_ = time_point::max();
     return;
   }
-  if (!are_topics_new && !draft.has_new_epoch() && now.steady < assign_at_) return;
+  const auto configured_ms = group_configs(s, id_).assignment_interval_ms();
+  const auto due = assigned_at_ + assignment_pause(configured_ms, draft.size() + assigned_count_, assigned_per_ms);
+  // topics_of() visits all members and topics, so joins and leaves wait for the pending assignment to call it.
+  const bool is_pending = !is_assigned && !are_topics_new;
+  if (is_pending && !draft.has_new_epoch() && now.steady < assign_at_) return;
+  if (is_pending && now.steady < due) {
+    assign_at_ = add_deadline(due);
+    return;
+  }
   const auto topics = topics_of(draft, s);
   if (topics.hash != draft.head.topics_hash) {
     // As in Kafka the epoch of a new group rises twice: for its first member, and for the topics found.
     const bool is_first = draft.head.assignment_epoch == 0 && draft.head.group_epoch == 1;
     draft.head.topics_hash = topics.hash;
     if (is_first) ++draft.head.group_epoch;
-    if (!draft.has_new_epoch()) begin_epoch(draft, {cause_kind::topics_changed, "", ""}, now);
+    if (!is_pending && !draft.has_new_epoch()) begin_epoch(draft, {cause_kind::topics_changed, "", ""}, now);
   }
   assign_at_ = time_point::max();
   if (draft.head.group_epoch == draft.head.assignment_epoch) return;
-  const auto configured_ms = group_configs(s, id_).assignment_interval_ms();
-  const auto due = assigned_at_ + assignment_pause(configured_ms, draft.size() + assigned_count_, assigned_per_ms);
   if (now.steady >= due) return assign(draft, topics, s, now);
   assign_at_ = add_deadline(due);
 }

@@ -33,4 +33,15 @@ std::vector<std::string> topics_that_fit(const std::string& text, const metadata
   return fitting;
 }
 
+std::vector<std::string> changed_matches(const std::string& text, const metadata::image::topic_names& before,
+                                         const metadata::image::topic_names& after) {
+  const RE2 program(text, pattern_options());
+  std::vector<std::string> changed;
+  metadata::for_each_changed_key(before, after, [&](const std::string& name) {
+    const bool is_recreated = before.find(name) != nullptr && after.find(name) != nullptr;
+    if (!is_recreated && RE2::FullMatch(name, program)) changed.push_back(name);
+  });
+  return changed;
+}
+
 }  // namespace jackdaw::coordinator

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <iterator>
 #include <utility>
 
 #include "topic_patterns.hpp"
@@ -58,13 +59,13 @@ bool refit(topic_views::view& v, const topic_views::names& before, const topic_v
 
 const topic_views::names& topic_views::matching(const std::string& pattern, const metadata::image& image) {
   const auto [known, is_new] = patterns_.try_emplace(pattern);
-  if (is_new) known->second = topics_that_fit(pattern, image);
-  return known->second;
+  if (is_new) known->second = {topics_that_fit(pattern, image), image.names()};
+  return known->second.topics;
 }
 
 const topic_views::names* topic_views::find(const std::string& pattern) const noexcept {
   const auto known = patterns_.find(pattern);
-  return known == patterns_.end() ? nullptr : &known->second;
+  return known == patterns_.end() ? nullptr : &known->second.topics;
 }
 
 std::shared_ptr<topic_views::view> topic_views::at(const std::string& pattern,
@@ -94,9 +95,12 @@ topic_views::lookup topic_views::view_of(const std::string& pattern,
 }
 
 void topic_views::topics_changed(const metadata::image& image) {
-  for (auto& [pattern, topics] : patterns_) {
-    auto now = topics_that_fit(pattern, image);
-    if (now == topics) continue;
+  for (auto& [pattern, known] : patterns_) {
+    auto& topics = known.topics;
+    const auto changed = changed_matches(pattern, std::exchange(known.candidates, image.names()), image.names());
+    if (changed.empty()) continue;
+    names now;
+    std::ranges::set_symmetric_difference(topics, changed, std::back_inserter(now));
     for (auto v = views_.lower_bound({pattern, {}, {}}); v != views_.end() && v->first.pattern == pattern; ++v) {
       const bool depends_on_host = refit(*v->second, topics, now, image);
       if (depends_on_host && v->first.host.empty()) v->second->acls.reset();
@@ -114,7 +118,7 @@ void topic_views::keep_only(const std::set<std::string_view>& patterns) {
 std::size_t topic_views::bytes() const noexcept {
   constexpr std::size_t node_bytes = 64;
   std::size_t bytes = 0;
-  for (const auto& [pattern, topics] : patterns_) bytes += node_bytes + pattern.size() + topics.size() * node_bytes;
+  for (const auto& [pattern, known] : patterns_) bytes += pattern.size() + (1 + known.topics.size()) * node_bytes;
   for (const auto& [of, v] : views_) {
     bytes += 3 * node_bytes + sizeof(view) + v->hidden.capacity() + of.pattern.size() + of.principal.size();
   }

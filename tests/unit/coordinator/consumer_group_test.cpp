@@ -148,6 +148,32 @@ TEST_F(consumer_group_test, a_pattern_finds_topics_now_and_later) {
   EXPECT_EQ(told(beat(names)), "3 u:0,1");
 }
 
+TEST_F(consumer_group_test, a_pattern_follows_deleted_and_recreated_topics) {
+  auto r = joining("A");
+  r.topics.reset();
+  r.topic_regex = "[tu]";
+  ASSERT_EQ(told(beat(r)), "2 t:0,1,2,3 u:0,1");
+  drop("t");
+  drop("u");
+  grow("u", 1);
+  beat("A", 2, {});
+  EXPECT_EQ(text(stored()->find("A")->target), "u:0");
+  grow("t", 1);
+  beat("A", 3, {});
+  EXPECT_EQ(text(stored()->find("A")->target), "t:0 u:0");
+}
+
+TEST_F(consumer_group_test, a_delayed_assignment_includes_new_subscriptions_without_another_epoch) {
+  configure("consumer.assignment.interval.ms", "1000");
+  beat(joining("A"));
+  beat(joining("B", {"u"}));
+  EXPECT_EQ(state(), "Assigning");
+  advance(1000);
+  store();
+  EXPECT_EQ(stored()->head().assignment_epoch, 3);
+  EXPECT_EQ(text(stored()->find("B")->target), "u:0,1");
+}
+
 TEST_F(consumer_group_test, patterns_that_nobody_has_any_more_are_forgotten) {
   auto r = joining("A");
   r.topics.reset();

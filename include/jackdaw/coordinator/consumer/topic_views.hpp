@@ -65,12 +65,16 @@ class topic_views {
       return std::tie(pattern, principal, host) < std::tie(other.pattern, other.principal, other.host);
     }
   };
+  struct matches {
+    names topics;
+    metadata::image::topic_names candidates;  // all topics at that time; shares its nodes with the image
+  };
   using view_map = std::map<user, std::shared_ptr<view>>;
 
   std::shared_ptr<view> at(const std::string& pattern, const std::shared_ptr<const topic_visibility>& visible_topics,
                            std::string host);
 
-  std::map<std::string, names> patterns_;
+  std::map<std::string, matches> patterns_;
   view_map views_;
   time_point next_lookup_ = time_point::min();
 };
