@@ -73,8 +73,6 @@ void share_group::remove(share_draft& draft, const std::string& member_id, cause
 }
 
 void share_group::write_changes(share_draft& draft, group_effects& out) {
-  bytes_ = sessions_.size() * (sizeof(share_member_session) + 128);
-  for (const auto& [id, topics] : assignment_) bytes_ += 64 + id.size() + metadata::bytes_of(topics);
   if (!draft.has_new_epoch()) return;
   auto& head = draft.head;
   if (draft.stored().members().empty() != (draft.size() == 0)) head.state_since = now_.wall;
@@ -182,6 +180,8 @@ void share_group::assign(share_draft& draft, const surroundings& s) {
     begin_epoch(
         draft, {cause_kind::protocols_changed, "", "subscribed topics were created, deleted or given more partitions"});
   assignment_ = std::move(next);
+  assignment_bytes_ = 0;
+  for (const auto& [id, topics] : assignment_) assignment_bytes_ += 64 + id.size() + metadata::bytes_of(topics);
   assigned_topics_ = s.topics_version;
   assigned_epoch_ = head.group_epoch;
 }

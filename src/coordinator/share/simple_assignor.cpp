@@ -14,20 +14,20 @@ share_assignment assign_shares(const metadata::image& image, const stored_share_
 share_assignment assign_shares(const metadata::image& image,
                                const std::vector<const metadata::share_member*>& members) {
   share_assignment all;
-  std::map<std::string, std::vector<std::string>> subscribers;
+  std::map<std::string_view, std::vector<share_assignment::mapped_type*>> subscribers;
   for (const auto* m : members) {
-    all[m->member_id];
-    for (const auto& topic : m->topics) subscribers[topic].push_back(m->member_id);
+    auto& assigned = all[m->member_id];
+    for (const auto& topic : m->topics) subscribers[topic].push_back(&assigned);
   }
   // Without it all topics with few partitions would go to the first members.
   std::size_t turn = 0;
-  for (const auto& [name, ids] : subscribers) {
+  for (const auto& [name, lists] : subscribers) {
     const auto* topic = image.find_topic(name);
     if (topic == nullptr || topic->partition_count() == 0) continue;
     const auto partitions = static_cast<std::size_t>(topic->partition_count());
-    const std::size_t pairs = std::max(partitions, ids.size());
+    const std::size_t pairs = std::max(partitions, lists.size());
     for (std::size_t i = 0; i < pairs; ++i) {
-      auto& theirs = all[ids[(turn + i) % ids.size()]];
+      auto& theirs = *lists[(turn + i) % lists.size()];
       if (theirs.empty() || theirs.back().topic != topic->id()) theirs.push_back({topic->id(), {}});
       theirs.back().partitions.emplace_back(static_cast<std::int32_t>(i % partitions));
     }

@@ -94,14 +94,15 @@ class other_members {
 };
 
 // True if the member then has its whole target.
-bool acquire_free_tasks(const other_members& others, std::int32_t epoch, streams_member& m) {
+bool acquire_free_tasks(const streams_draft& group, std::int32_t epoch, streams_member& m) {
   task_list next;
   task_list missing;
   std::copy_if(m.target.begin(), m.target.end(), std::back_inserter(missing), [&m](const held_task& wanted) {
     const auto* held = find_task(m.assigned, wanted.id);
     return held == nullptr || held->role != wanted.role;
   });
-  const auto are_held = others.hold(missing);
+  // Most members keep their tasks in a new epoch, and need not visit the others.
+  const auto are_held = missing.empty() ? std::vector<bool>() : other_members(group, m).hold(missing);
   auto is_held = are_held.begin();
   bool is_complete = true;
   for (const auto& wanted : m.target) {
@@ -143,7 +144,7 @@ bool reconcile(streams_draft& group, const std::string& member_id, const std::op
   } else {
     if (m.epoch != group.head.assignment_epoch) m.previous_epoch = m.epoch;
     m.epoch = group.head.assignment_epoch;
-    const bool is_complete = acquire_free_tasks(other_members(group, *before), m.epoch, m);
+    const bool is_complete = acquire_free_tasks(group, m.epoch, m);
     m.state = is_complete ? streams_member_state::stable : streams_member_state::unreleased_tasks;
   }
   const bool is_changed = !(m == *before);

@@ -111,6 +111,7 @@ void streams_group::assign(assignment_context& t) {
   for (const auto* m : members) {
     auto& own = sessions_[m->member_id];
     own.considered = caught_up(own.copies, t.settings.acceptable_recovery_lag);
+    recount(m->member_id, own);
     in.members.push_back({m, own.tells_offsets, own.considered});
     for (const auto& held : m->assigned) {
       if (held.role == task_role::active) running.push_back(&held.id);

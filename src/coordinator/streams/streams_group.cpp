@@ -77,6 +77,7 @@ streams_answer streams_group::heartbeat(const streams_heartbeat& r, const surrou
   update_assignment(t);
   const bool is_late = !own.advance_to(r.member_epoch);
   if (r.owned && !is_late) own.owned = r.owned;
+  recount(r.member_id, own);
   reconcile(t.draft, r.member_id, is_late ? own.owned : owned_by(r, own, now), r.member_epoch == joining_epoch);
   // `before` is valid until the record of this heartbeat is replayed.
   const auto* before = stored().find(r.member_id);
@@ -111,6 +112,20 @@ streams_member_session& streams_group::renew_session(const std::string& member_i
   own.renewed = now.steady;
   own.expires = add_deadline(now.steady + duration_of_ms(std::max(settings_.session_timeout_ms, 1)));
   return own;
+}
+
+void streams_group::recount(const std::string& member_id, streams_member_session& session) noexcept {
+  constexpr std::size_t node_bytes = 64;
+  sessions_bytes_ -= session.counted_bytes;
+  session.counted_bytes = node_bytes + sizeof session + member_id.size() +
+                          sizeof(metadata::streams_task) * session.considered.size() +
+                          sizeof(task_offset) * (session.copies.offsets.size() + session.copies.end_offsets.size()) +
+                          sizeof(metadata::held_task) * (session.owned ? session.owned->size() : 0);
+  sessions_bytes_ += session.counted_bytes;
+}
+
+void streams_group::erase_session(const std::string& member_id) {
+  if (const auto erased = sessions_.extract(member_id)) sessions_bytes_ -= erased.mapped().counted_bytes;
 }
 
 namespace {
@@ -152,6 +167,11 @@ void streams_group::adopt_members(now_t now) {
     renew_session(m.member_id, now);
     note_revocation(nullptr, m, now);
   });
+  sessions_bytes_ = 0;
+  for (auto& [id, session] : sessions_) {
+    session.counted_bytes = 0;
+    recount(id, session);
+  }
 }
 
 void streams_group::on_time(const surroundings& s, now_t now, group_effects& out) {
@@ -176,14 +196,7 @@ void streams_group::ended(std::int32_t /*generation*/, error_code outcome, const
 }
 
 std::size_t streams_group::bytes() const noexcept {
-  constexpr std::size_t node_bytes = 64;
-  std::size_t bytes = sizeof *this + id_.size() + history_.bytes();
-  for (const auto& [id, s] : sessions_) {
-    bytes += node_bytes + sizeof s + id.size() + sizeof(metadata::streams_task) * s.considered.size() +
-             sizeof(task_offset) * (s.copies.offsets.size() + s.copies.end_offsets.size()) +
-             sizeof(metadata::held_task) * (s.owned ? s.owned->size() : 0);
-  }
-  return bytes;
+  return sizeof *this + id_.size() + history_.bytes() + sessions_bytes_;
 }
 
 const streams_group::copies* streams_group::find_copies(const std::string& member_id) const noexcept {

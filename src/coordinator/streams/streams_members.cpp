@@ -105,7 +105,7 @@ std::optional<streams_answer> streams_group::join(assignment_context& t, const s
   auto m = before;
   if (!is_new && before.member_id != r.member_id) {
     t.draft.remove(before.member_id);
-    sessions_.erase(before.member_id);
+    erase_session(before.member_id);
   }
   m.member_id = r.member_id;
   m.epoch = joining_epoch;
@@ -177,7 +177,7 @@ streams_answer streams_group::leave(assignment_context& t, const streams_heartbe
 }
 
 void streams_group::remove(assignment_context& t, const std::string& member_id, cause_kind why) {
-  sessions_.erase(member_id);
+  erase_session(member_id);
   const auto* m = t.draft.find(member_id);
   if (m == nullptr) return;
   t.because(why, *m);

@@ -59,7 +59,9 @@ class share_group : public assigned_group<share_member_session> {
   protocol::error_code check_commit(const member_claim&, now_t) { return protocol::error_code::group_id_not_found; }
   timestamp_ms state_since() const noexcept;
   bool is_idle() const noexcept { return sessions_.empty(); }
-  std::size_t bytes() const noexcept { return bytes_; }
+  std::size_t bytes() const noexcept {
+    return sessions_.size() * (sizeof(share_member_session) + 128) + assignment_bytes_;
+  }
   const std::string& protocol_type() const noexcept;
 
   // Null if the group has no replicated state.
@@ -86,7 +88,7 @@ class share_group : public assigned_group<share_member_session> {
   std::uint64_t assigned_topics_ = 0;  // surroundings::topics_version that the assignment was made for
   std::int32_t assigned_epoch_ = -1;   // -1: it isn't known
   duration session_timeout_ = std::chrono::seconds(45);
-  std::size_t bytes_ = 0;
+  std::size_t assignment_bytes_ = 0;
 };
 
 const char* state_name(const share_group& group) noexcept;

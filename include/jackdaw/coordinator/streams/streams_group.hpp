@@ -36,6 +36,7 @@ struct streams_member_session : reconciled_session {
   bool tells_offsets = true;
   // Ascending; copies that had caught up when the newest assignment was made.
   std::vector<metadata::streams_task> considered{};
+  std::size_t counted_bytes = 0;  // its part of the group's total
 };
 
 class streams_group : public assigned_group<streams_member_session> {
@@ -101,6 +102,8 @@ class streams_group : public assigned_group<streams_member_session> {
   static task_offsets known_offsets(const assignment_context& t, task_offsets reported);
   const streams_settings& settings(const surroundings& s);
   streams_member_session& renew_session(const std::string& member_id, now_t now);
+  void recount(const std::string& member_id, streams_member_session& session) noexcept;
+  void erase_session(const std::string& member_id);
   static const std::optional<metadata::task_list>& owned_by(const streams_heartbeat& r,
                                                             const streams_member_session& own, now_t now);
   void note_revocation(const metadata::streams_member* before, const metadata::streams_member& m, now_t now);
@@ -117,6 +120,7 @@ class streams_group : public assigned_group<streams_member_session> {
   std::optional<time_point> delayed_until_{};   // no assignment before this
   time_point assigned_at_ = time_point::min();  // when the last assignment was made
   std::size_t assigned_count_ = 0;              // members and tasks of that assignment
+  std::size_t sessions_bytes_ = 0;              // a running total: bytes() is called after each request
 };
 
 // What the runtime needs from every kind of group.
