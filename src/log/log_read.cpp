@@ -161,18 +161,17 @@ aborted_lookup partition_log::find_aborted(offset from) const {
   aborted_lookup job(disk_, directory_, from);
   job.is_truncating_ = away_;
   if (!state_) return job;
-  for (std::size_t i = state_->segment_of(from); i < state_->segments.size(); ++i) {
-    const segment& s = state_->segments[i];
+  const auto segments = std::span(state_->segments).subspan(state_->segment_of(from));
+  const segment& first = segments.front();
+  for (const segment& s : segments) {
     if (s.aborted_until() >= from) job.indexes_.push_back({s.base(), s.own_aborted()});
     if (s.gap() == gap_state::none) continue;
     // run() looks for transactional batches in the first entry. An empty range of offsets needs no verification.
-    const segment& first = state_->segments[state_->segment_of(from)];
     if (job.unverified_.empty() && &s != &first)
       job.unverified_.push_back({first.base(), first.base(), first.size_bytes()});
     job.unverified_.push_back({s.base(), s.end(), s.size_bytes()});
   }
-  job.unverified_indexes_ = unverified_txn_indexes(std::span(state_->segments).subspan(state_->segment_of(from)), from,
-                                                   state_->segments.front().base());
+  job.unverified_indexes_ = unverified_txn_indexes(segments, from, state_->segments.front().base());
   job.unwritten_ = state_->unwritten_aborts;
   job.compactions_ = state_->compactions;
   return job;
@@ -233,7 +232,7 @@ result<std::vector<aborted_transaction>> aborted_lookup::run(offset upper_bound)
   };
   offset searched_to{INT64_MAX};
   for (const auto& i : indexes_) {
-    auto entries = i.known ? *i.known : txn_index(*disk_, directory_, i.base).read_required();
+    auto entries = i.known ? *i.known : txn_index(*disk_, directory_, i.base).read_range(from_, upper_bound);
     if (!entries) return entries.error();
     if (std::ranges::any_of(*entries, add)) {
       searched_to = i.base;

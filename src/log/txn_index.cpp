@@ -15,6 +15,7 @@ constexpr std::int16_t entry_version = 0;
 constexpr std::size_t entry_bytes = 34;
 constexpr std::size_t checksum_bytes = 4;
 constexpr std::uint32_t no_checksum = 0;  // what a hole in the file reads as
+constexpr std::uint64_t entries_per_read = 256;
 
 std::uint32_t checksum_of(bytes_view entry) noexcept { return std::max(crc32c(entry), no_checksum + 1); }
 
@@ -70,6 +71,21 @@ bool may_follow(const aborted_transaction& entry, offset last_marker) noexcept {
   return !is_zeros && entry.first_offset <= entry.last_offset && last_marker < entry.last_offset;
 }
 
+// The number of an entry shortly before the first marker at or above `from`. A corrupt entry can make the search go too
+// far only if the search ends there, so the caller must check the entry that it returns and the next one.
+std::uint64_t search_start(file& entries, std::uint64_t count, offset from) {
+  std::uint64_t low = 0;
+  for (std::uint64_t high = count; high - low > entries_per_read / 2;) {
+    const auto middle = low + (high - low) / 2;
+    std::array<std::byte, entry_bytes> bytes{};
+    const auto got = entries.read_at(bytes, middle * entry_bytes);
+    const auto entry = got ? decode_entries(bytes) : std::vector<aborted_transaction>();
+    (!entry.empty() && entry.front().last_offset < from ? low : high) = middle;
+  }
+  // An entry without a checksum is checked by its predecessor.
+  return low == 0 ? 0 : low - 1;
+}
+
 }  // namespace
 
 struct txn_index::content {
@@ -121,6 +137,42 @@ result<std::vector<aborted_transaction>> txn_index::read_required() const {
   if (const auto size = disk_.file_size(log_path_); size && *size != 0)
     return fail(errc::corrupt, entries_path_ + " is missing");
   return fail(errc::busy, entries_path_ + " was deleted concurrently");
+}
+
+result<std::vector<aborted_transaction>> txn_index::read_range(offset from, offset upper_bound) const {
+  if (const auto size = disk_.file_size(entries_path_); size && *size > entries_per_read * entry_bytes) {
+    if (auto entries = try_read_range(from, upper_bound)) return std::move(*entries);
+  }
+  return read_required();
+}
+
+// Returns nothing after any error, which a complete read then diagnoses.
+std::optional<std::vector<aborted_transaction>> txn_index::try_read_range(offset from, offset upper_bound) const {
+  const auto checksums = disk_.open(checksums_path_, open_mode::read_existing);
+  if (!checksums && checksums.error().code != errc::not_found) return std::nullopt;
+  const auto checksums_size = checksums ? (*checksums)->size() : result<std::uint64_t>(std::uint64_t{0});
+  const auto entries = disk_.open(entries_path_, open_mode::read_existing);
+  if (!checksums_size || !entries) return std::nullopt;
+  const auto size = (*entries)->size();
+  if (!size || *size / entry_bytes < *checksums_size / checksum_bytes) return std::nullopt;
+  const std::uint64_t count = *size / entry_bytes;
+  std::vector<aborted_transaction> found;
+  for (auto next = search_start(**entries, count, from); next < count; next += entries_per_read) {
+    const auto wanted = std::min(entries_per_read, count - next);
+    content block{std::vector<std::byte>(wanted * checksum_bytes), std::vector<std::byte>(wanted * entry_bytes)};
+    // Checksums beyond the end of their file stay zero, which means none.
+    if (checksums && !(*checksums)->read_at(block.checksums, next * checksum_bytes)) return std::nullopt;
+    const auto got = (*entries)->read_at(block.entries, next * entry_bytes);
+    const auto decoded = decode_entries(block.entries);
+    if (!got || *got != block.entries.size() || decoded.size() != wanted) return std::nullopt;
+    for (std::size_t i = 0; i < decoded.size(); ++i) {
+      if (!block.is_intact(i) || !may_follow(decoded[i], found.empty() ? no_offset : found.back().last_offset))
+        return std::nullopt;
+      found.push_back(decoded[i]);
+    }
+    if (found.back().last_stable_offset >= upper_bound) break;
+  }
+  return found;
 }
 
 result<std::vector<aborted_transaction>> txn_index::read_unchecked() const {

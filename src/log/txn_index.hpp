@@ -4,6 +4,7 @@
 // and removed before it. Entries that Kafka or release 0.3.0 wrote have none.
 #pragma once
 
+#include <optional>
 #include <span>
 #include <string>
 #include <vector>
@@ -31,6 +32,9 @@ class txn_index {
   result<std::vector<aborted_transaction>> read() const;
   // The same for a segment that should have an index: errc::corrupt if only its batches are there.
   result<std::vector<aborted_transaction>> read_required() const;
+  // As read_required(), but a large index is read and checked only around the entries of the transactions with records
+  // in [from, upper_bound). If an entry's last stable offset reaches `upper_bound`, so does one of those returned.
+  result<std::vector<aborted_transaction>> read_range(offset from, offset upper_bound) const;
   // For a repair that has no better source.
   result<std::vector<aborted_transaction>> read_unchecked() const;
   // As read_required(). Also true if a marker is at or above `end`.
@@ -50,6 +54,7 @@ class txn_index {
  private:
   struct content;
   result<content> load() const;
+  std::optional<std::vector<aborted_transaction>> try_read_range(offset from, offset upper_bound) const;
 
   disk& disk_;
   std::string log_path_;
