@@ -117,7 +117,8 @@ void consumer_group::update_assignment(consumer_draft& draft, const surroundings
     const bool is_first = draft.head.assignment_epoch == 0 && draft.head.group_epoch == 1;
     draft.head.topics_hash = topics.hash;
     if (is_first) ++draft.head.group_epoch;
-    if (!is_pending && !draft.has_new_epoch()) begin_epoch(draft, {cause_kind::topics_changed, "", ""}, now);
+    // While an assignment is pending, the hash can be older than the subscriptions, and that assignment covers both.
+    if (is_assigned && !draft.has_new_epoch()) begin_epoch(draft, {cause_kind::topics_changed, "", ""}, now);
   }
   assign_at_ = time_point::max();
   if (draft.head.group_epoch == draft.head.assignment_epoch) return;

@@ -167,6 +167,8 @@ TEST_F(consumer_group_test, a_delayed_assignment_includes_new_subscriptions_with
   configure("consumer.assignment.interval.ms", "1000");
   beat(joining("A"));
   beat(joining("B", {"u"}));
+  grow("unrelated", 1);
+  beat("A", 2);
   EXPECT_EQ(state(), "Assigning");
   advance(1000);
   store();
