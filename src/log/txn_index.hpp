@@ -43,6 +43,7 @@ class txn_index {
   // Creates missing files.
   result<txn_index_files> open() const;
   // For a missing index: stores a checksum without an entry, so that readers fail until a repair has rebuilt it.
+  // The lost entries precede all later ones, so every read_range() that needs them checks the first entry.
   result<void> mark_corrupt() const;
   // Replaces all entries, durably.
   result<void> write(std::span<const aborted_transaction> entries) const;

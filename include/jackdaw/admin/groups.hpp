@@ -156,8 +156,6 @@ bool is_selected(const partition_selection& selection, const topic_partition& tp
 void load_topics(net::client& client, const partition_selection& selection);
 // The same, but throws the error code of a topic that is missing or not authorized.
 void require_topics(net::client& client, const partition_selection& selection);
-// Like find_topic, but sends no request for a loaded topic.
-const net::topic_metadata* loaded_topic(net::client& client, const std::string& name);
 
 // Sends one ListOffsets request to each leader of these loaded partitions. Partitions with an error are left out. A
 // leader that does not respond is a failure unless `omitted` is set.

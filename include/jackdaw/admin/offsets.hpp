@@ -36,6 +36,8 @@ std::vector<partition_id> all_partitions(const net::topic_metadata& topic);
 
 // The topic, or a failure that names it; "not found" says how to see what there is.
 const net::topic_metadata* find_topic(net::client& client, std::string_view name);
+// Like find_topic, but sends no request for a loaded topic.
+const net::topic_metadata* loaded_topic(net::client& client, const std::string& name);
 // Refreshes the metadata of all these topics with one request, and fails like find_topic.
 void find_topics(net::client& client, const std::vector<std::string>& names);
 

@@ -216,9 +216,4 @@ void require_topics(net::client& client, const partition_selection& selection) {
   }
 }
 
-const net::topic_metadata* loaded_topic(net::client& client, const std::string& name) {
-  const auto* topic = client.metadata().topic(name);
-  return topic != nullptr && topic->error == error_code::none ? topic : find_topic(client, name);
-}
-
 }  // namespace jackdaw::admin

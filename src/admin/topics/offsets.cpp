@@ -134,12 +134,14 @@ const net::topic_metadata* find_topic(net::client& client, std::string_view name
   throw f;
 }
 
+const net::topic_metadata* loaded_topic(net::client& client, const std::string& name) {
+  const auto* topic = client.metadata().topic(name);
+  return topic != nullptr && topic->error == error_code::none ? topic : find_topic(client, name);
+}
+
 void find_topics(net::client& client, const std::vector<std::string>& names) {
   if (!names.empty()) need(client.refresh_metadata(names));
-  for (const auto& name : names) {
-    const auto* known = client.metadata().topic(name);
-    if (known == nullptr || known->error != error_code::none) find_topic(client, name);
-  }
+  for (const auto& name : names) loaded_topic(client, name);
 }
 
 failure no_leader(std::string_view topic, partition_id p) {

@@ -2,6 +2,7 @@
 #include "groups.hpp"
 #include "jackdaw/admin/group_changes.hpp"
 #include "jackdaw/admin/offset_changes.hpp"
+#include "jackdaw/admin/offsets.hpp"
 
 namespace jackdaw::console {
 

@@ -1,6 +1,7 @@
 #include "jackdaw/coordinator/offsets/new_partition_offsets.hpp"
 
 #include <algorithm>
+#include <ranges>
 #include <utility>
 
 #include "jackdaw/coordinator/runtime/stored_kinds.hpp"
@@ -25,7 +26,8 @@ const stored_offset* find_any_offset(const group_entry& group, const new_partiti
 std::size_t next_candidate(const group_entry& group, const std::vector<new_partitions>& sorted, std::size_t from) {
   const auto next = group.offsets().lower_bound(offset_key{sorted[from].topic, partition_id{0}});
   if (next == group.offsets().end()) return sorted.size();
-  const auto found = std::ranges::lower_bound(sorted, next.key().topic, {}, &new_partitions::topic);
+  const auto found =
+      std::ranges::lower_bound(sorted | std::views::drop(from), next.key().topic, {}, &new_partitions::topic);
   return static_cast<std::size_t>(found - sorted.begin());
 }
 
