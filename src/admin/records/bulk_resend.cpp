@@ -3,6 +3,7 @@
 #include <deque>
 
 #include "offset_reader.hpp"
+#include "page_builder.hpp"
 #include "record_requests.hpp"
 #include "resend_offsets.hpp"
 #include "scan_cursor.hpp"
@@ -154,7 +155,7 @@ void resend_call::resolve_ranges() {
 
 scan_page resend_call::scan(const scan_request& request) {
   omissions omitted;
-  auto page = scan_records(client_, request, memory_, omitted);
+  auto page = scan_with_cached_metadata(client_, request, memory_, omitted);
   gaps_.unstable_offsets += page.unstable_offsets;
   merge_tested_conditions(gaps_.tested_conditions, page.tested_conditions);
   gaps_.undecoded_values += page.undecoded_values;
@@ -199,7 +200,11 @@ resend_candidates resend_call::find_candidates(std::size_t limit) {
 
 // Passes the next records of the first range to `take`, and reports those that cannot be resent.
 void resend_call::survey(std::size_t limit, const record_taker& take) {
-  if (!until_) until_ = net::client::clock::now() + resend_planning_time;
+  if (!until_) {
+    // Only once per call: each Metadata response lists all partitions, and counts against the console's memory limit.
+    load_record_topic(client_, request_.search.topic);
+    until_ = net::client::clock::now() + resend_planning_time;
+  }
   const auto partition = state_.ranges.front().partition;
   auto found = find_candidates(limit);
   release_memory();
@@ -323,6 +328,7 @@ resend_copies resend_call::copy_batch() {
     if (is_original_topic(*topic, record)) copies.to_original_topic.insert(record.offset);
     return true;
   };
+  load_record_topic(client_, request_.search.topic);
   read_offsets(client_, wanted(partition, state_.batch.offsets), memory_, {visit, miss});
   release_memory();
   return copies;

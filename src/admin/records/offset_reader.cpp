@@ -10,13 +10,7 @@ namespace {
 class offset_reader {
  public:
   offset_reader(net::client& client, const wanted_offsets& wanted, record_memory& memory, const offset_visitor& visitor)
-      : client_(client),
-        wanted_(wanted),
-        memory_(memory),
-        visitor_(visitor),
-        topic_(load_record_topic(client, wanted.topic)),
-        rest_(wanted.offsets),
-        reader_(memory) {}
+      : client_(client), wanted_(wanted), memory_(memory), visitor_(visitor), rest_(wanted.offsets), reader_(memory) {}
 
   void run();
 
@@ -26,6 +20,7 @@ class offset_reader {
   static constexpr std::int64_t dense_offset_gap = 1000;
   static constexpr int throttled_fetches_max = 100;
 
+  const net::topic_metadata& topic() const;
   failure unavailable(const partition_outcome& outcome) const;
   void pass_before(offset end, const std::string& reason = "there is no record at this offset, or it was deleted");
   void pass_out_of_range();
@@ -36,11 +31,18 @@ class offset_reader {
   const wanted_offsets& wanted_;
   record_memory& memory_;
   const offset_visitor& visitor_;
-  net::topic_metadata topic_;  // a copy, because the visitor can use the client
   std::span<const offset> rest_;
   bounded_batch_reader reader_;
   std::int64_t batch_bytes_ = 0;
 };
+
+// Looked up for each request, because the visitor can refresh the client's metadata.
+const net::topic_metadata& offset_reader::topic() const {
+  const auto& found = cached_record_topic(client_, wanted_.topic);
+  if (found.id == wanted_.topic_id) return found;
+  throw failure(failure_kind::already_exists,
+                "Topic '" + wanted_.topic + "' was recreated, or the token belongs to another topic. Start again.");
+}
 
 failure offset_reader::unavailable(const partition_outcome& outcome) const {
   const auto what = "Cannot read " + record_partition_name(wanted_.topic, wanted_.partition);
@@ -56,7 +58,7 @@ void offset_reader::pass_before(offset end, const std::string& reason) {
 }
 
 void offset_reader::pass_out_of_range() {
-  const auto start = list_record_offsets(client_, topic_, {wanted_.partition}, earliest_offset, false).front();
+  const auto start = list_record_offsets(client_, topic(), {wanted_.partition}, earliest_offset, false).front();
   if (start.error != protocol::error_code::none) throw unavailable(start);
   pass_before(rest_.front() < start.at ? start.at : offset{INT64_MAX});
 }
@@ -104,16 +106,12 @@ void offset_reader::consume(const fetch_window& window, const fetched_window& go
 }
 
 void offset_reader::run() {
-  if (topic_.id != wanted_.topic_id) {
-    throw failure(failure_kind::already_exists,
-                  "Topic '" + wanted_.topic + "' was recreated, or the token belongs to another topic. Start again.");
-  }
   for (int throttled = 0; !rest_.empty();) {
     const bool is_dense = rest_.size() > 1 && rest_[1] - rest_[0] < dense_offset_gap;
     const fetch_window window{wanted_.partition, rest_.front(),
                               std::max(batch_bytes_, is_dense ? dense_window_bytes : sparse_window_bytes)};
     memory_.hold(record_memory::fetching, fetch_memory(window.bytes));
-    const auto fetched = fetch_windows(client_, topic_, {window}, !wanted_.allows_uncommitted);
+    const auto fetched = fetch_windows(client_, topic(), {window}, !wanted_.allows_uncommitted);
     memory_.shrink(record_memory::fetching, static_cast<std::size_t>(window.bytes));
     if (!fetched.windows.front().is_throttled) {
       consume(window, fetched.windows.front());

@@ -27,6 +27,9 @@ struct rendered_page {
 };
 scan_page scan_rendered_records(net::client& client, const scan_request& request, rendered_page& rendered,
                                 record_memory& memory, omissions& omitted);
+// Like scan_records, but starts with the client's cached metadata. For a caller that scans many partitions separately.
+scan_page scan_with_cached_metadata(net::client& client, const scan_request& request, record_memory& memory,
+                                    omissions& omitted);
 
 class page_builder {
  public:

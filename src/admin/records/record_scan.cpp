@@ -11,6 +11,7 @@ namespace {
 constexpr std::chrono::milliseconds search_step_time{500};
 constexpr std::chrono::milliseconds browse_step_time{2000};
 constexpr std::int64_t scan_round_bytes = 4 << 20;
+constexpr std::size_t scan_first_round_partitions = 256;
 constexpr int scan_attempts_max = 4;
 
 class scan_step {
@@ -23,13 +24,13 @@ class scan_step {
         formatter_(client, request.topic, request.formats, memory),
         builder_(request, cursor_, formatter_, memory, page_, rendered) {}
 
-  scan_page run(omissions& omitted);
+  scan_page run(const net::topic_metadata& topic, omissions& omitted);
 
  private:
   using lane_list = std::vector<scan_lane*>;
   using lane_offsets = std::map<scan_lane*, offset>;
 
-  void load_topic();
+  void set_topic(const net::topic_metadata& topic);
   void create_lanes();
   void record_failure(scan_lane& lane, const partition_outcome& what);
   lane_offsets list(lane_list& lanes, std::int64_t timestamp, bool is_read_committed);
@@ -53,12 +54,13 @@ class scan_step {
   std::map<partition_id, offset> initial_ends_;
   std::int64_t started_ms_ = wall_clock_ms();
   net::client::clock::time_point until_;
+  std::size_t round_partitions_ = scan_first_round_partitions;
   bool needs_metadata_ = false;
 };
 
-void scan_step::load_topic() {
+void scan_step::set_topic(const net::topic_metadata& topic) {
   const bool is_new_scan = topic_ == nullptr && request_.cursor.empty();
-  topic_ = &load_record_topic(client_, request_.topic);
+  topic_ = &topic;
   if (is_new_scan) cursor_.topic_id = topic_->id;
   if (topic_->id == cursor_.topic_id) return;
   throw failure(failure_kind::already_exists,
@@ -182,6 +184,8 @@ bool scan_step::fetch_round(const lane_list& lanes) {
   std::vector<fetch_window> windows;
   std::int64_t total = 0;
   for (auto* lane : lanes) {
+    // The best-ranked partitions often fill the page, and then the others need no fetch. So the rounds start small.
+    if (windows.size() >= round_partitions_ && lane->rank != unknown_rank) break;
     // A lane that is still wanted after a page's worth of offsets has gaps, so its windows grow.
     const auto page_offsets = static_cast<std::int64_t>(request_.limit + 1) << std::min(3 * lane->windows_read, 42);
     const window_limits limits{cursor_.is_forward(), is_search ? INT64_MAX : page_offsets, share};
@@ -196,6 +200,7 @@ bool scan_step::fetch_round(const lane_list& lanes) {
     total += window.bytes;
     windows.push_back(window);
   }
+  round_partitions_ = std::max(round_partitions_, 2 * windows.size());
   auto fetched = fetch_windows(client_, *topic_, windows, cursor_.start.is_read_committed);
   memory_.shrink(record_memory::fetching, static_cast<std::size_t>(total));
   for (std::size_t i = 0; i < windows.size(); ++i) {
@@ -227,8 +232,8 @@ bool scan_step::consume(scan_lane& lane, const fetch_window& window, fetched_win
   return true;
 }
 
-scan_page scan_step::run(omissions& omitted) {
-  load_topic();
+scan_page scan_step::run(const net::topic_metadata& topic, omissions& omitted) {
+  set_topic(topic);
   create_lanes();
   update_offsets();
   until_ = net::client::clock::now() + (request_.filter.is_empty() ? browse_step_time : search_step_time);
@@ -243,7 +248,7 @@ scan_page scan_step::run(omissions& omitted) {
     }
     if (std::exchange(needs_metadata_, false) && !client_.has_expired()) {
       client_.poll(retry_pause);
-      load_topic();
+      set_topic(load_record_topic(client_, request_.topic));
     }
     update_offsets();
   }
@@ -290,12 +295,17 @@ void scan_step::finish(omissions& omitted) {
 }  // namespace
 
 scan_page scan_records(net::client& client, const scan_request& request, record_memory& memory, omissions& omitted) {
-  return scan_step(client, request, memory, nullptr).run(omitted);
+  return scan_step(client, request, memory, nullptr).run(load_record_topic(client, request.topic), omitted);
+}
+
+scan_page scan_with_cached_metadata(net::client& client, const scan_request& request, record_memory& memory,
+                                    omissions& omitted) {
+  return scan_step(client, request, memory, nullptr).run(cached_record_topic(client, request.topic), omitted);
 }
 
 scan_page scan_rendered_records(net::client& client, const scan_request& request, rendered_page& rendered,
                                 record_memory& memory, omissions& omitted) {
-  return scan_step(client, request, memory, &rendered).run(omitted);
+  return scan_step(client, request, memory, &rendered).run(load_record_topic(client, request.topic), omitted);
 }
 
 }  // namespace jackdaw::admin

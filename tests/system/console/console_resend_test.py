@@ -87,6 +87,19 @@ class Resend(unittest.TestCase):
         self.assertEqual([int(r['value']) for r in orders if r['key'] == 'k1'], [n for n in range(1, 200, 14) if n % 5])
         self.assertEqual(self.read('unconfirmed'), [])
 
+    def test_preview_of_many_partitions_stays_within_the_memory_limit(self):
+        cluster = self.enterContext(Consoles(nodes=1, settings=[f'jackdaw.memory.console.bytes={8 << 20}']))
+        api = cluster.api()
+        api.post('/topics', {'topic': 'wide', 'partitions': 1000})
+        wait_until(lambda: not api.get('/topics/wide/records')['partial'])
+        for partition in range(50):
+            api.post('/topics/wide/records', {'value': 'v', 'partition': partition})
+        body = {'search': {}, 'destination': 'wide'}
+        pages = [api.post('/topics/wide/resend/preview', body)]
+        while token := pages[-1]['next_token']:
+            pages.append(api.post('/topics/wide/resend/preview', {**body, 'token': token}))
+        self.assertEqual(sum(row['records'] for page in pages for row in page['destinations']), 50)
+
     def test_dead_letter_records_return_to_their_partitions(self):
         self.create('placed.dlq')
         self.create('placed', 3)

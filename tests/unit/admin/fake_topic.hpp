@@ -45,6 +45,7 @@ struct fake_topic {
   protocol::error_code produce_error = protocol::error_code::none;
   std::optional<errc> produce_failure;
   int fetches = 0;
+  std::size_t fetched_partitions = 0;
   int produces = 0;
   protocol::error_code marker_error = protocol::error_code::none;
 };
@@ -129,6 +130,7 @@ class fake_topic_transport final : public net::client_transport {
   // Like the console's transport, truncates an oversized first batch to max_bytes.
   protocol::fetch_response respond(const protocol::fetch_request& request) {
     ++topic_.fetches;
+    topic_.fetched_partitions += request.topics.at(0).partitions.size();
     records_.clear();
     protocol::fetch_response out;
     auto& rows = out.responses.emplace_back().partitions;

@@ -106,6 +106,31 @@ TEST(record_scan, merges_thousands_of_partitions_by_timestamp_in_few_fetches) {
   EXPECT_LE(topic.fetches, 3);
 }
 
+TEST(record_scan, later_pages_fetch_few_partitions_and_stay_in_timestamp_order) {
+  constexpr int partitions = 2000;
+  scanned_topic topic(partitions, record_order::newest_first);
+  offsets_by_partition expected;
+  for (int p = 0; p < partitions; ++p) {
+    auto& log = topic.logs[static_cast<std::size_t>(p)];
+    for (int i = 0; i < 3; ++i) {
+      protocol::batch_options options;
+      options.base_offset = log.end;
+      protocol::batch_builder builder(options);
+      builder.add({{i * 1000 + p * 7 % partitions}, std::nullopt, as_bytes("record"), {}});
+      log.append(builder);
+      expected[p].push_back(i);
+    }
+  }
+  topic.step();
+  topic.fetched_partitions = 0;
+  topic.step();
+  EXPECT_LT(topic.fetched_partitions, 500U);
+  topic.request.limit = 1000;  // a page then needs several rounds
+  topic.read_all();
+  EXPECT_EQ(topic.found, expected);
+  EXPECT_TRUE(std::ranges::is_sorted(topic.timestamps, std::greater()));
+}
+
 TEST(record_scan, crosses_a_gap_backward_in_a_logarithmic_number_of_fetches) {
   scanned_topic topic(1, record_order::newest_first, 1);
   topic.logs[0].batches.back().ends_segment = true;
