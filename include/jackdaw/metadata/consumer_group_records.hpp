@@ -17,7 +17,7 @@ struct consumer_group_head {
   std::int32_t group_epoch = 0;       // rises whenever partitions may have to be assigned anew
   std::int32_t assignment_epoch = 0;  // the group epoch that the target assignments are of
   timestamp_ms state_since{};         // when the last member left, or the first one joined
-  std::uint64_t topics_hash = 0;      // of the subscribed topics' ids and sizes at the group epoch
+  std::uint64_t topics_hash = 0;      // of the subscribed topics' ids and sizes; can lag while an assignment is pending
   std::string assignor{};             // that made the target assignments
   bool operator==(const consumer_group_head&) const = default;
 };
