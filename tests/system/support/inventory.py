@@ -27,6 +27,7 @@ class Batch(NamedTuple):
     checksum: int
     attributes: int
     producer_id: int
+    producer_epoch: int
     records_in_it: int
     data: bytes
 
@@ -60,9 +61,9 @@ def batches(data: bytes) -> Iterator[Batch]:
             return
         if kafka.crc32c(data[at + 21:end]) != checksum:
             raise ValueError(f'the batch at offset {base} is damaged')
-        producer_id, = struct.unpack_from('>q', data, at + 43)
+        producer_id, producer_epoch = struct.unpack_from('>qh', data, at + 43)
         count, = struct.unpack_from('>i', data, at + 57)
-        yield Batch(base, base + delta, epoch, checksum, attributes, producer_id, count, data[at + 61:end])
+        yield Batch(base, base + delta, epoch, checksum, attributes, producer_id, producer_epoch, count, data[at + 61:end])
         at = end
 
 

@@ -30,8 +30,6 @@ class OlderData(unittest.TestCase):
         if told['stable'] < told['end']:   # a transaction was open, and is aborted now
             markers = found['batches'][len(told['batches']):]
             self.assertEqual([found['stable'], found['end']], [told['end'] + len(markers)] * 2, name)
-            # The leader also writes the marker if the coordinator's is late.
-            self.assertIn([last - base for base, last, *_ in markers], ([0], [0, 0]), name)
             self.assertEqual(len(found['aborted']), len(told['aborted']) + 1, name)
             found = found | {key: told[key] for key in ('stable', 'end', 'aborted')} | {'batches': found['batches'][:-len(markers)]}
         if 'records' in told:   # one more cleaning may have taken records with a later one of their key
@@ -40,6 +38,19 @@ class OlderData(unittest.TestCase):
             self.assertEqual([row for row in found['records'] if row not in told['records']], [], name)
             found = found | {'records': told['records']}
         self.assertEqual(found, told, name)
+
+    def check_markers(self, client, told):
+        """The coordinator's abort marker fences the producer. If it is late, the leader first writes one with the producer's epoch."""
+        for name, topic in told['topics'].items():
+            for index, before in enumerate(topic['partitions']):
+                if before['stable'] == before['end']:
+                    continue
+                batches = inventory.read_partition(client, name, index).batches
+                first = next(batch for batch in batches if batch.base == before['stable'])
+                added = [(batch.is_control(), batch.producer_id, batch.producer_epoch, [record.key for record in batch.records()])
+                         for batch in batches if batch.base >= before['end']]
+                own, fencing = ((True, first.producer_id, first.producer_epoch + step, [inventory.ABORT]) for step in (0, 1))
+                self.assertIn(added, ([fencing], [own, fencing]), f'{name}-{index}')
 
     def compare(self, told, found):
         for name, topic in told['topics'].items():
@@ -62,6 +73,7 @@ class OlderData(unittest.TestCase):
             broker.start()
             with api.Connection(broker.port) as client:
                 end_of_transactions(client)
+                self.check_markers(client, told)
                 self.compare(told, inventory.everything(client))
             self.assertEqual(run_probes(broker, list(probes)), probes)
             self.assertEqual(broker.stop(), 0, broker.output())
