@@ -1,5 +1,4 @@
 """The clusters of tests/system/faults/combined_features: three nodes with TLS, SCRAM, ACLs and the audit log on every listener."""
-import collections
 import json
 import os
 import pathlib
@@ -11,6 +10,7 @@ from collections.abc import Iterable
 
 from support import api, audit_records, sick_faults
 from history_clients import Settings
+from slow_followers import exclusion_limit_s
 from support.links import AUTHORIZER, TIMEOUT_S, Site
 from support.scram import authenticate_with_scram
 from support.sites import MECHANISM, StretchedCluster
@@ -27,7 +27,6 @@ SETTINGS = ('listener.security.protocol.map=CLIENTS:SASL_SSL,BROKERS:SASL_SSL,CO
             # After a restart, librdkafka can hang until one of its connections closes: docs/clients.md.
             'connections.max.idle.ms=30000')
 AUDIT_SYNC_S = 3   # docs/security/audit.md allows a power failure to lose 1.1 s of records. The rest is a margin for a busy machine.
-EXCLUSION_MIN_S, EXCLUSION_MAX_S = 10, 320
 
 
 def password(user: str) -> str:
@@ -131,21 +130,10 @@ class SecuredCluster(Site, StretchedCluster):
 
     client = connect
 
-    def exclusion_limit_s(self) -> int:
-        """docs/operations/failover.md, "Slow brokers": how long a leader may keep a recovered follower out of its ISRs. Each relapse
-        doubles that time. Returns 0 if no leader considers a follower slow."""
-        limits = [0]
-        for process in self.each_process():
-            since_start = process.output().rpartition('Kafka Server started')[2]
-            slow, recovered = (collections.Counter(re.findall(rf'{event} .*follower=(\d+)', since_start))
-                               for event in ('Follower slow', 'Follower no longer slow'))
-            limits += [EXCLUSION_MIN_S << (slow[follower] - 1) for follower in slow - recovered]
-        return min(max(limits), EXCLUSION_MAX_S)
-
     def wait_for_all(self) -> None:
         """The usual timeout starts when a slow follower may return."""
         started = time.monotonic()
-        while time.monotonic() - started < self.exclusion_limit_s():
+        while time.monotonic() - started < max(exclusion_limit_s(process.output()) for process in self.each_process()):
             time.sleep(0.5)
         super().wait_for_all()
 
