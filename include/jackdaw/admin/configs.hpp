@@ -48,8 +48,8 @@ using described_config = protocol::describe_configs_response::describe_configs_r
 net::answer<protocol::describe_configs_response> describe_topic_configs(net::client& client,
                                                                         const std::vector<std::string>& topics,
                                                                         const std::vector<std::string>& keys = {});
-// Passes each resource's configs to `take`, with few requests, and throws the first error. Not for brokers or their
-// loggers, which only the broker itself describes.
+// Passes each resource's result to `take`, which must check its error code. Sends few requests. Not for brokers or
+// their loggers, which only the broker itself describes.
 void describe_each_resource(net::client& client, resource_type type, const std::vector<std::string>& names,
                             bool with_synonyms, const std::function<void(described_resource&)>& take);
 // Sorted names of groups or subscriptions that have settings.

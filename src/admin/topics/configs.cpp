@@ -146,11 +146,7 @@ void describe_each_resource(net::client& client, resource_type type, const std::
     for (std::size_t i = first; i < std::min(first + resources_max, names.size()); ++i)
       request.resources.push_back({static_cast<std::int8_t>(type), names[i], std::nullopt, {}});
     auto response = need(client.call<protocol::describe_configs_response>(request));
-    for (auto& r : response.body.results) {
-      if (r.error_code != error_code::none)
-        throw refused(resource{type, std::string(r.resource_name)}.describe(), r.error_code, r.error_message);
-      take(r);
-    }
+    for (auto& r : response.body.results) take(r);
   }
 }
 

@@ -1,6 +1,7 @@
 #include "jackdaw/admin/offsets.hpp"
 
 #include "common/offset_lookup.hpp"
+#include "jackdaw/admin/available_offsets.hpp"
 #include "jackdaw/admin/requests.hpp"
 #include "jackdaw/admin/stable_offsets.hpp"
 
@@ -13,58 +14,78 @@ namespace {
 
 constexpr int tries_max = 20;
 
-// What has to be asked for again, and why, where a leader can't be reached.
-struct open_questions {
+struct pending_lookups {
   partitions_by_topic partitions;
-  std::optional<failure> silence;
+  topic_failures disconnected;  // the topics with a leader that closed the connection
 };
 
-void ask_leaders(net::client& client, const partitions_by_topic& partitions, std::int64_t timestamp,
-                 bool is_read_committed, offsets_by_topic& found, open_questions& again) {
+void record_or_throw(topic_failures* failed, const std::string& topic, const failure& cause) {
+  if (failed == nullptr) throw failure(cause);
+  failed->try_emplace(topic, cause);
+}
+
+// Returns the partitions to retry.
+pending_lookups ask_leaders(net::client& client, const partitions_by_topic& partitions, std::int64_t timestamp,
+                            bool is_read_committed, offsets_by_topic& found, topic_failures* failed) {
   std::vector<offset_lookup> lookups;
   for (const auto& [topic, ids] : partitions) {
     for (const partition_id p : ids) {
       if (client.metadata().partition(topic, p) == nullptr)
-        throw usage("topic '" + topic + "' has no partition " + std::to_string(p.value()));
+        record_or_throw(failed, topic, usage("topic '" + topic + "' has no partition " + std::to_string(p.value())));
       lookups.push_back({topic, p});
     }
   }
   look_up_offsets(client, lookups, timestamp, is_read_committed);
+  pending_lookups again;
   for (const auto& lookup : lookups) {
+    const std::string topic(lookup.topic);
     if (const auto& cause = lookup.transport_error) {
       // A leader that closed the connection may be stopping, and then gets a successor.
-      if (cause->code != errc::closed) throw failure(*cause);
-      again.silence = failure(*cause);
+      if (cause->code == errc::closed) {
+        again.disconnected.try_emplace(topic, *cause);
+      } else {
+        record_or_throw(failed, topic, failure(*cause));
+      }
     }
-    const std::string topic(lookup.topic);
     if (lookup.code == error_code::none) {
       found[topic][lookup.partition] = lookup.at;
     } else if (is_retriable(lookup.code)) {
       again.partitions[topic].push_back(lookup.partition);
     } else {
-      throw refused("topic '" + topic + "' partition " + std::to_string(lookup.partition.value()), lookup.code);
+      const auto partition = "topic '" + topic + "' partition " + std::to_string(lookup.partition.value());
+      record_or_throw(failed, topic, refused(partition, lookup.code));
     }
   }
+  if (failed != nullptr) {
+    for (const auto& [topic, cause] : *failed) {
+      again.partitions.erase(topic);
+      again.disconnected.erase(topic);
+    }
+  }
+  return again;
 }
 
+// Throws the first failure unless `failed` is set. A failed topic can have some offsets in the result.
 offsets_by_topic list_offsets_with_retries(net::client& client, const partitions_by_topic& partitions,
-                                           std::int64_t timestamp, bool is_read_committed) {
+                                           std::int64_t timestamp, bool is_read_committed,
+                                           topic_failures* failed = nullptr) {
   offsets_by_topic found;
-  open_questions left{partitions, std::nullopt};
+  pending_lookups left{partitions, {}};
   const auto until = clock::now() + succession_time;
   for (int tries = 0; !left.partitions.empty();) {
-    open_questions again;
-    ask_leaders(client, left.partitions, timestamp, is_read_committed, found, again);
-    left = std::move(again);
+    left = ask_leaders(client, left.partitions, timestamp, is_read_committed, found, failed);
     if (left.partitions.empty()) break;
-    if (left.silence && clock::now() >= until) throw *left.silence;
-    const auto& [topic, ids] = *left.partitions.begin();
-    if (!left.silence && ++tries == tries_max) throw no_leader(topic, ids.front());
+    const bool is_disconnected = !left.disconnected.empty();
+    if (is_disconnected ? clock::now() >= until : ++tries == tries_max) break;
     client.poll(retry_pause);
-    if (left.silence && client.has_expired()) throw *left.silence;
+    if (is_disconnected && client.has_expired()) break;
     const auto fresh = client.refresh_metadata(topic_names_in(left.partitions));
-    if (!fresh && fresh.error().code != errc::closed) throw failure(fresh.error());
+    if (fresh || fresh.error().code == errc::closed) continue;
+    for (const auto& [topic, ids] : left.partitions) record_or_throw(failed, topic, failure(fresh.error()));
+    break;
   }
+  for (const auto& [topic, cause] : left.disconnected) record_or_throw(failed, topic, cause);
+  for (const auto& [topic, ids] : left.partitions) record_or_throw(failed, topic, no_leader(topic, ids.front()));
   return found;
 }
 
@@ -93,6 +114,13 @@ std::map<partition_id, offset> list_offsets(net::client& client, std::string_vie
 
 offsets_by_topic list_offsets(net::client& client, const partitions_by_topic& partitions, std::int64_t timestamp) {
   return list_offsets_with_retries(client, partitions, timestamp, /*is_read_committed=*/false);
+}
+
+offsets_by_topic list_available_offsets(net::client& client, const partitions_by_topic& partitions,
+                                        std::int64_t timestamp, topic_failures& failed) {
+  auto found = list_offsets_with_retries(client, partitions, timestamp, /*is_read_committed=*/false, &failed);
+  for (const auto& [topic, cause] : failed) found.erase(topic);
+  return found;
 }
 
 offsets_by_topic last_stable_offsets(net::client& client, const partitions_by_topic& partitions) {

@@ -123,7 +123,10 @@ void describe_resources(context& ctx, const given_flags& given, const config_ent
     return;
   }
   describe_each_resource(ctx.client(), type, names, /*with_synonyms=*/true, [&](described_resource& described) {
-    print_configs(given, e, resource_of(given, type, std::string(described.resource_name)), described.configs);
+    const auto of = resource_of(given, type, std::string(described.resource_name));
+    if (described.error_code != protocol::error_code::none)
+      throw refused(of.describe(), described.error_code, described.error_message);
+    print_configs(given, e, of, described.configs);
   });
 }
 

@@ -7,7 +7,7 @@
 
 #include "given_flags.hpp"
 #include "jackdaw/admin/arguments.hpp"
-#include "jackdaw/admin/offsets.hpp"
+#include "jackdaw/admin/available_offsets.hpp"
 #include "topic_arguments.hpp"
 
 namespace jackdaw::cli::kafka_get_offsets {
@@ -64,18 +64,6 @@ void report_skipped(const std::string& topic, partition_id p, std::string_view w
   fmt::print(stderr, "Skip getting offsets for topic-partition {}:{} due to error: {}\n", topic, p.value(), why);
 }
 
-// Returns a broker's rejection, in which case nothing was printed.
-std::optional<failure> print_offsets(net::client& client, const partitions_by_topic& partitions, std::int64_t time) {
-  const auto found = attempt([&] { return list_offsets(client, partitions, time); });
-  if (!found && found.error().code == protocol::error_code::none) throw failure(found.error());
-  if (!found) return found.error();
-  for (const auto& [topic, offsets] : *found) {
-    for (const auto& [p, at] : offsets)
-      if (at.value() >= 0) context::print(fmt::format("{}:{}:{}\n", topic, p.value(), at.value()));
-  }
-  return std::nullopt;
-}
-
 void print_selected(net::client& client, const std::map<std::string, std::set<partition_id>>& selected,
                     std::int64_t time) {
   partitions_by_topic online;
@@ -88,13 +76,17 @@ void print_selected(net::client& client, const std::map<std::string, std::set<pa
       }
     }
   }
-  if (!print_offsets(client, online, time)) return;
-  // One topic's error must not hide the offsets of the others.
-  for (const auto& [topic, partitions] : online) {
-    const auto rejected = print_offsets(client, partitions_by_topic{{topic, partitions}}, time);
-    if (!rejected) continue;
-    for (const partition_id p : partitions) report_skipped(topic, p, rejected->text);
+  topic_failures failed;
+  for (const auto& [topic, offsets] : list_available_offsets(client, online, time, failed)) {
+    for (const auto& [p, at] : offsets)
+      if (at.value() >= 0) context::print(fmt::format("{}:{}:{}\n", topic, p.value(), at.value()));
   }
+  for (const auto& [topic, cause] : failed) {
+    for (const partition_id p : online[topic]) report_skipped(topic, p, cause.text);
+  }
+  // An error code from a broker does not change the exit status, but an unreachable leader does.
+  for (const auto& [topic, cause] : failed)
+    if (cause.code == protocol::error_code::none) throw failure(cause);
 }
 
 void get_offsets(context& ctx, const given_flags& given) {

@@ -1,10 +1,10 @@
 // jackdaw topic list|describe
 #include "jackdaw/admin/arguments.hpp"
+#include "jackdaw/admin/available_offsets.hpp"
 #include "jackdaw/admin/broker_ids.hpp"
 #include "jackdaw/admin/configs.hpp"
 #include "jackdaw/admin/data_directories.hpp"
 #include "jackdaw/admin/links.hpp"
-#include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/protocol/messages/describe_cluster.hpp"
 #include "topic.hpp"
 
@@ -97,25 +97,39 @@ void add_tier_sizes(context& ctx, described_topics& topics) {
   }
 }
 
-void add_offset_ranges(net::client& client, described_topics& topics) {
+// Returns the offsets of the topics that work, and moves the others from `topics` to `failed`.
+offsets_by_topic read_offsets(net::client& client, described_topics& topics, std::int64_t timestamp,
+                              topic_failures& failed) {
   partitions_by_topic partitions;
   for (const auto& [name, topic] : topics) partitions[name] = all_partitions(topic.metadata);
-  for (auto& [name, found] : list_offsets(client, partitions, earliest_offset)) topics[name].first = std::move(found);
-  for (auto& [name, found] : list_offsets(client, partitions, latest_offset)) topics[name].end = std::move(found);
+  auto found = list_available_offsets(client, partitions, timestamp, failed);
+  for (const auto& [name, cause] : failed) topics.erase(name);
+  return found;
 }
 
-described_topics read_descriptions(context& ctx, const std::vector<std::string>& names, bool with_offsets) {
+// Each topic is either in the result or added to `failed`.
+described_topics read_descriptions(context& ctx, const std::vector<std::string>& names, bool with_offsets,
+                                   topic_failures& failed) {
   auto& client = ctx.client();
   described_topics topics;
   for (const auto& name : names) topics[name].metadata = *client.metadata().topic(name);
-  const auto add_settings = [&topics](const described_resource& described) {
-    auto& own = topics[std::string(described.resource_name)].own;
+  const auto add_settings = [&](const described_resource& described) {
+    const resource topic{resource_type::topic, std::string(described.resource_name)};
+    if (described.error_code != protocol::error_code::none) {
+      failed.emplace(topic.name, refused(topic.describe(), described.error_code, described.error_message));
+      topics.erase(topic.name);
+      return;
+    }
+    auto& own = topics[topic.name].own;
     for (const auto& config : described.configs) {
       if (config.config_source == source_topic) own.emplace_back(config.name, config.value.value_or(""));
     }
   };
   describe_each_resource(client, resource_type::topic, topic_names_in(topics), /*with_synonyms=*/false, add_settings);
-  if (with_offsets) add_offset_ranges(client, topics);
+  if (with_offsets) {
+    for (auto& [name, at] : read_offsets(client, topics, earliest_offset, failed)) topics[name].first = std::move(at);
+    for (auto& [name, at] : read_offsets(client, topics, latest_offset, failed)) topics[name].end = std::move(at);
+  }
   add_tier_sizes(ctx, topics);
   return topics;
 }
@@ -198,7 +212,9 @@ void append_json(protocol::json_printer& json, const net::topic_metadata& topic,
   json.end_object();
 }
 
-std::vector<std::string> names_to_describe(net::client& client, const describe_topics_options& o) {
+// Omits the topics that are missing or not authorized, and adds their failures to `errors`.
+std::vector<std::string> names_to_describe(net::client& client, const describe_topics_options& o,
+                                           std::vector<failure>& errors) {
   if (o.names.empty()) {
     need(client.refresh_metadata(std::nullopt));
     std::vector<std::string> all;
@@ -207,19 +223,33 @@ std::vector<std::string> names_to_describe(net::client& client, const describe_t
     }
     return all;
   }
-  find_topics(client, o.names);
-  return o.names;
+  need(client.refresh_metadata(o.names));
+  std::vector<std::string> found;
+  for (const auto& name : o.names) {
+    if (const auto topic = attempt([&] { return loaded_topic(client, name); })) {
+      found.push_back(name);
+    } else {
+      errors.push_back(topic.error());
+    }
+  }
+  return found;
 }
 
 void describe(context& ctx, const describe_topics_options& o) {
   auto& client = ctx.client();
-  auto names = names_to_describe(client, o);
+  std::vector<failure> errors;
+  const auto names = names_to_describe(client, o, errors);
   const auto mirrors = read_only_mirrors(client);
-  auto topics = read_descriptions(ctx, names, o.offsets);
+  topic_failures failed;
+  auto topics = read_descriptions(ctx, names, o.offsets, failed);
   protocol::json_printer json;
   json.begin_array();
   bool first = true;
   for (const auto& name : names) {
+    if (failed.contains(name)) {
+      errors.push_back(failed.at(name));
+      continue;
+    }
     auto& topic = topics[name];
     const auto rows = partition_rows(topic, o.offsets);
     const auto found = std::ranges::lower_bound(mirrors, name, {}, &mirror_description::topic);
@@ -232,7 +262,11 @@ void describe(context& ctx, const describe_topics_options& o) {
     }
   }
   json.end_array();
-  if (ctx.is_json()) context::print(json);
+  // An empty array would mean that there are no topics.
+  if (ctx.is_json() && (!topics.empty() || errors.empty())) context::print(json);
+  // The first failure determines the exit status.
+  for (std::size_t i = 1; i < errors.size(); ++i) ctx.note(errors[i].text);
+  if (!errors.empty()) throw failure(errors.front());
 }
 
 }  // namespace

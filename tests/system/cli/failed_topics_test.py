@@ -1,0 +1,74 @@
+#!/usr/bin/env python3
+"""Commands that cover several topics print those that work, and report those that fail."""
+import json
+import re
+import socket
+import subprocess
+import unittest
+
+from support import api
+from support.broker import BIN
+from support.three_nodes import Jackdaws
+
+SETTINGS = ('authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'allow.everyone.if.no.acl.found=true')
+LEADERS = {'first': 1, 'hidden': 1, 'offline': 2, 'unreachable': 3, 'working': 1}
+TOPIC, LITERAL, DESCRIBE, ALLOW = 2, 3, 8, 3
+
+
+class FailedTopics(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        # Node 3 advertises a port that refuses connections, so it remains a leader that clients cannot reach.
+        refusing = cls.enterClassContext(socket.socket())
+        refusing.bind(('127.0.0.1', 0))
+        cls.nodes = Jackdaws(SETTINGS)
+        cls.nodes.brokers[3].arguments += ['--override', f'advertised.listeners=PLAINTEXT://127.0.0.1:{refusing.getsockname()[1]}']
+        cls.enterClassContext(cls.nodes)
+        client = cls.enterClassContext(api.Connection(cls.nodes.ports[1]))
+        for name, leader in LEADERS.items():
+            client.create_topic(name, 1, nodes=[leader])
+            cls.nodes.leaders(name, [1] if leader == 1 else [1, leader])
+        client.produce('working', 0, [b'x'] * 3)
+        # With an ACL, the topic no longer allows every operation: its configs become unreadable.
+        client.ask('create_acls', 3, creations=[{'resource_type': TOPIC, 'resource_name': 'hidden', 'resource_pattern_type': LITERAL,
+                                                 'principal': 'User:*', 'host': '*', 'operation': DESCRIBE, 'permission_type': ALLOW}])
+        cls.nodes.stop(2)
+        cls.nodes.ask(lambda client: client.metadata(['offline'])[1]['offline'][1][0][1] == -1 or None, [1])
+
+    def run_command(self, line, status):
+        program, *words = line.split()
+        server = ['-b' if program == 'jackdaw' else '--bootstrap-server', f'127.0.0.1:{self.nodes.ports[1]}']
+        done = subprocess.run([program, *server, *words], executable=BIN / 'jackdaw', stdin=subprocess.DEVNULL, capture_output=True,
+                              text=True, timeout=90, check=False)
+        self.assertEqual(done.returncode, status, done.stderr)
+        return done
+
+    def test_topic_describe_continues_after_failed_topics(self):
+        done = self.run_command('jackdaw topic describe --offsets first hidden offline working', status=1)
+        self.assertEqual(re.findall(r'^topic (\S+)', done.stdout, re.M), ['first', 'working'])
+        self.assertIn("topic 'hidden': TOPIC_AUTHORIZATION_FAILED", done.stderr)
+        self.assertIn("topic 'offline' partition 0 has no leader", done.stderr)
+
+    def test_topic_describe_continues_after_a_missing_topic(self):
+        done = self.run_command('jackdaw -o json topic describe --offsets missing working', status=4)
+        self.assertEqual([(t['topic'], t['partitions'][0]['end']) for t in json.loads(done.stdout)], [('working', 3)])
+        self.assertIn('missing', done.stderr)
+        self.assertEqual(self.run_command('jackdaw -o json topic describe missing', status=4).stdout, '')
+
+    def test_get_offsets_skips_an_offline_partition(self):
+        done = self.run_command('kafka-get-offsets --topic offline|working', status=0)
+        self.assertEqual(done.stdout.split(), ['working:0:3'])
+        self.assertIn('offline:0', done.stderr)
+
+    def test_get_offsets_continues_after_an_unreachable_leader(self):
+        done = self.run_command('kafka-get-offsets --topic first|unreachable|working', status=1)
+        self.assertEqual(done.stdout.split(), ['first:0:0', 'working:0:3'])
+        self.assertIn('unreachable:0', done.stderr)
+
+    def test_kafka_configs_reports_a_denied_topic(self):
+        done = self.run_command('kafka-configs --describe --entity-type topics', status=1)
+        self.assertEqual(re.findall(r'configs for topic (\S+)', done.stdout), [name for name in LEADERS if name != 'hidden'])
+
+
+if __name__ == '__main__':
+    unittest.main()
