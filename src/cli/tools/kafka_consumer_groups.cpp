@@ -24,6 +24,29 @@ void list(context& ctx, const given_flags& given) {
   context::print(given.has("--type") || given.has("--state") ? rows.with_spaces() : names);
 }
 
+struct partition_with_owner {
+  topic_partition partition;
+  const group_member_description* member;  // empty fields if the partition is not assigned
+};
+
+// First the members' partitions, the member with the most on top; then those that only have an offset.
+std::vector<partition_with_owner> partitions_of(const group_description& group, const commits_with_epochs& commits) {
+  static const group_member_description no_member;
+  std::vector<const group_member_description*> members;
+  for (const auto& m : group.members) members.push_back(&m);
+  std::ranges::stable_sort(members, std::greater(), [](const auto* m) { return partition_count(m->assigned); });
+  std::vector<partition_with_owner> out;
+  std::set<topic_partition> assigned;
+  for (const auto* m : members) {
+    for (const auto& [topic, ids] : m->assigned) {
+      for (const partition_id p : ids) out.push_back({*assigned.emplace(topic, p).first, m});
+    }
+  }
+  for (const auto& [tp, commit] : commits)
+    if (!assigned.contains(tp)) out.push_back({tp, &no_member});
+  return out;
+}
+
 struct group_progress {
   std::map<std::string, commits_with_epochs> commits;
   committed_offsets ends;
@@ -41,12 +64,7 @@ group_progress read_progress(coordinators& directory, const std::vector<group_de
   for (const auto& group : groups) {
     // A separate request follows a coordinator that has moved, or reports the error.
     if (!out.commits.contains(group.name)) out.commits[group.name] = fetch_commits_with_epochs(directory, group.name);
-    for (const auto& [tp, commit] : out.commits[group.name]) partitions.insert(tp);
-    for (const auto& m : group.members) {
-      for (const auto& [topic, ids] : m.assigned) {
-        for (const partition_id p : ids) partitions.emplace(topic, p);
-      }
-    }
+    for (const auto& [tp, m] : partitions_of(group, out.commits[group.name])) partitions.insert(tp);
   }
   out.ends = log_ends(directory.client(), partitions);
   return out;
@@ -54,20 +72,6 @@ group_progress read_progress(coordinators& directory, const std::vector<group_de
 
 padded_rows offset_rows(const group_progress& progress, const group_description& group, bool is_verbose) {
   const auto& commits = progress.commits.at(group.name);
-  // First the members' partitions, the member with the most on top; then those that only have an offset.
-  std::vector<const group_member_description*> members;
-  for (const auto& m : group.members) members.push_back(&m);
-  std::ranges::stable_sort(members, std::greater(), [](const auto* m) { return partition_count(m->assigned); });
-  const group_member_description no_member;
-  std::vector<std::pair<topic_partition, const group_member_description*>> order;
-  std::set<topic_partition> partitions;
-  for (const auto* m : members) {
-    for (const auto& [topic, ids] : m->assigned) {
-      for (const partition_id p : ids) order.emplace_back(*partitions.emplace(topic, p).first, m);
-    }
-  }
-  for (const auto& [tp, commit] : commits)
-    if (partitions.insert(tp).second) order.emplace_back(tp, &no_member);
   padded_rows rows({{"GROUP"},
                     {"TOPIC"},
                     {"PARTITION", 10},
@@ -78,7 +82,7 @@ padded_rows offset_rows(const group_progress& progress, const group_description&
                     {"CONSUMER-ID"},
                     {"HOST"},
                     {"CLIENT-ID"}});
-  for (const auto& [tp, m] : order) {
+  for (const auto& [tp, m] : partitions_of(group, commits)) {
     const auto commit = commits.contains(tp) ? commits.at(tp) : commit_with_epoch{no_offset, leader_epoch{-1}};
     const auto at = commit.at.value();
     const auto end = offset_in(progress.ends, tp);

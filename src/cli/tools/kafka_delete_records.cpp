@@ -3,6 +3,7 @@
 
 #include "group_tools.hpp"
 #include "jackdaw/admin/json_input.hpp"
+#include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/admin/record_deletion.hpp"
 #include "json_file.hpp"
 #include "kit/text_input.hpp"
@@ -22,7 +23,7 @@ const boost::json::value& field_of(const boost::json::value& object, std::string
 }
 
 // The whole file is checked before a record is deleted.
-committed_offsets read_offsets(const std::string& path) {
+offsets_by_topic read_offsets(const std::string& path) {
   const auto parsed = parse_first_json_value(read_json_file(path));
   if (!parsed) throw bad_file(path, parsed.error().detail);
   const auto& document = *parsed;
@@ -30,17 +31,18 @@ committed_offsets read_offsets(const std::string& path) {
   if (!version.is_null() && version != 1) throw bad_file(path, "the version must be 1");
   const auto* rows = field_of(document, "partitions").if_array();
   if (rows == nullptr) throw bad_file(path, "the \"partitions\" array is missing");
-  committed_offsets out;
+  offsets_by_topic out;
+  std::size_t entry = 0;
   for (const auto& row : *rows) {
+    ++entry;
     const auto* topic = field_of(row, "topic").if_string();
     const auto* partition = field_of(row, "partition").if_int64();
     const auto* before = field_of(row, "offset").if_int64();
     if (topic == nullptr || partition == nullptr || before == nullptr || !std::in_range<std::int32_t>(*partition))
-      throw bad_file(
-          path, fmt::format("entry {} requires a topic and integer values for partition and offset", out.size() + 1));
-    const topic_partition tp{std::string(*topic), partition_id{static_cast<std::int32_t>(*partition)}};
-    if (!out.emplace(tp, offset{*before}).second)
-      throw usage(fmt::format("{} lists {}-{} twice", path, tp.first, *partition));
+      throw bad_file(path, fmt::format("entry {} requires a topic and integer values for partition and offset", entry));
+    const std::string name(*topic);
+    if (!out[name].emplace(partition_id{static_cast<std::int32_t>(*partition)}, offset{*before}).second)
+      throw usage(fmt::format("{} lists {}-{} twice", path, name, *partition));
   }
   return out;
 }
@@ -49,9 +51,7 @@ void remove(context& ctx, const given_flags& given) {
   const auto offsets = read_offsets(given.value("--offset-json-file"));
   auto& client = ctx.client();
   context::print("Executing records delete operation\nRecords delete operation completed:\n");
-  std::map<std::string, std::map<partition_id, offset>> by_topic;
-  for (const auto& [tp, before] : offsets) by_topic[tp.first][tp.second] = before;
-  for (const auto& [topic, before] : by_topic) {
+  for (const auto& [topic, before] : offsets) {
     for (const auto& [p, start] : delete_records(client, topic, before)) {
       context::print(fmt::format("partition: {}-{}\t{}\n", topic, p.value(),
                                  start ? fmt::format("low_watermark: {}", start->value())

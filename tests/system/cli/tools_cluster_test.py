@@ -160,6 +160,8 @@ class ThreeNodes(Tools):
 
     def test_moves_keep_their_throttle_until_they_are_done_or_cancelled(self) -> None:
         self.jackdaw('topic', 'create', 'orders', '-r', '1')
+        empty = self.move('--generate', '--topics-to-move-json-file', self.file({'version': 1, 'topics': []}), '--broker-list', 1)
+        self.assertEqual(json.loads(empty.splitlines()[-1])['partitions'], [])
         topics = self.file({'version': 1, 'topics': [{'topic': 'orders'}]})
         proposed = json.loads(self.move('--generate', '--topics-to-move-json-file', topics, '--broker-list', 1).splitlines()[-1])
         self.move('--execute', '--reassignment-json-file', self.file(proposed))
