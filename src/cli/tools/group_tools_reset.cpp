@@ -109,16 +109,41 @@ void finish_plan(const reset_target& target, const topic_partition& tp, offset_m
   }
 }
 
+// Results of batched requests. A group that is missing here gets its own request, which follows a coordinator that
+// has moved, or reports the error when it is that group's turn.
+struct prefetched_groups {
+  std::map<std::string, outcome<group_description>> descriptions;
+  std::map<std::string, committed_offsets> commits;
+};
+
+prefetched_groups prefetch_groups(coordinators& directory, const std::vector<std::string>& names,
+                                  const group_kind& kind) {
+  prefetched_groups out;
+  if (names.size() < 2 || kind.name == "share") return out;
+  if (auto described = attempt([&] { return describe_groups_or_none(directory, names); }))
+    out.descriptions = std::move(*described);
+  std::vector<std::string> inactive;
+  for (const auto& [name, group] : out.descriptions)
+    if (group && group->is_inactive()) inactive.push_back(name);
+  if (auto fetched = attempt([&] { return fetch_committed(directory, inactive); })) out.commits = std::move(*fetched);
+  return out;
+}
+
 // Includes the partitions of a share group that have no start offset yet, with a negative offset.
-committed_offsets current_offsets(coordinators& directory, const std::string& name, const group_kind& kind) {
+committed_offsets current_offsets(coordinators& directory, const prefetched_groups& prefetched, const std::string& name,
+                                  const group_kind& kind) {
+  if (const auto found = prefetched.commits.find(name); found != prefetched.commits.end()) return found->second;
   if (kind.name != "share") return fetch_committed(directory, name);
   committed_offsets all;
   for (const auto& [tp, progress] : fetch_share_progress(directory, name)) all[tp] = progress.start;
   return all;
 }
 
-group_description group_to_reset(coordinators& directory, const std::string& name, const group_kind& kind) {
-  auto group = describe_group_or_none(directory, name);
+group_description group_to_reset(coordinators& directory, const prefetched_groups& prefetched, const std::string& name,
+                                 const group_kind& kind) {
+  const auto found = prefetched.descriptions.find(name);
+  const bool is_prefetched = found != prefetched.descriptions.end() && found->second;
+  auto group = is_prefetched ? *found->second : describe_group_or_none(directory, name);
   // As in Kafka, kafka-consumer-groups resets a streams group too, regardless of its topology.
   if (kind.name == "consumer" && group.type == "streams") group.type = "consumer";
   require_kind(group, kind);
@@ -126,9 +151,9 @@ group_description group_to_reset(coordinators& directory, const std::string& nam
 }
 
 // Empty where the group can't be reset; the reason is printed.
-moved_offsets plan_of_group(coordinators& directory, const given_flags& given, const reset_order& order,
-                            const std::string& name, const group_kind& kind) {
-  const auto group = group_to_reset(directory, name, kind);
+moved_offsets plan_of_group(coordinators& directory, const prefetched_groups& prefetched, const given_flags& given,
+                            const reset_order& order, const std::string& name, const group_kind& kind) {
+  const auto group = group_to_reset(directory, prefetched, name, kind);
   if (!group.is_inactive()) {
     print_error(kind.name == "share" ? fmt::format("Share group '{}' is not empty.", name)
                                      : fmt::format("Assignments can only be reset if the group '{}' is inactive, but "
@@ -136,7 +161,7 @@ moved_offsets plan_of_group(coordinators& directory, const given_flags& given, c
                                                    name, group.state));
     return {};
   }
-  auto all = meant_partitions(directory.client(), order, group, current_offsets(directory, name, kind));
+  auto all = meant_partitions(directory.client(), order, group, current_offsets(directory, prefetched, name, kind));
   plan_moves(directory.client(), order.target, order.selection, all);
   const bool are_committed =
       std::ranges::all_of(all, [](const auto& row) { return row.second.in.current.has_value(); });
@@ -193,10 +218,11 @@ std::vector<std::string> reset_offsets(context& ctx, const given_flags& given, c
     fmt::print(stderr,
                "WARN: No action will be performed without --execute; use --dry-run to suppress this warning.\n");
   coordinators directory(connect(ctx, given));
+  const auto names = named_groups(ctx, given, kind);
+  const auto prefetched = prefetch_groups(directory, names, kind);
   // All are planned before one is moved, so that a mistake in the command line moves none.
   std::map<std::string, moved_offsets> plans;
-  for (const auto& name : named_groups(ctx, given, kind))
-    plans[name] = plan_of_group(directory, given, order, name, kind);
+  for (const auto& name : names) plans[name] = plan_of_group(directory, prefetched, given, order, name, kind);
   std::vector<std::string> moved;
   for (auto& [name, all] : plans) {
     if (all.empty() || !given.has("--execute")) continue;

@@ -37,14 +37,14 @@ class RequestCount(unittest.TestCase):
             counts = re.findall(r'^kafka_network_requestmetrics_requests_total\{(.*)\} (\S+)', response.read().decode(), re.M)
         return sum(float(count) for labels, count in counts if not re.search('Heartbeat|"Fetch', labels))
 
-    def run_command(self, line, *more, status=0):
+    def run_command(self, line, *more, status=0, limit=COUNT):
         program, *words = line.split()
         before = self.requests()
         server = ['-b' if program == 'jackdaw' else '--bootstrap-server', f'127.0.0.1:{self.broker.port}']
         done = subprocess.run([program, *server, *words, *more], executable=BIN / 'jackdaw', stdin=subprocess.DEVNULL, capture_output=True,
                               text=True, timeout=60, check=False, cwd=self.broker.folder)
         self.assertEqual(done.returncode, status, done.stderr)
-        self.assertLess(self.requests() - before, COUNT, line)
+        self.assertLess(self.requests() - before, limit, line)
         return done.stdout
 
     def test_topic_describe(self):
@@ -64,6 +64,12 @@ class RequestCount(unittest.TestCase):
         rows = [line.split() for line in self.run_command('kafka-consumer-groups --describe --all-groups').splitlines()]
         self.assertEqual([(row[0], row[1], int(row[5])) for row in rows if row and row[0] in NAMES],
                          [(name, name, n) for n, name in enumerate(NAMES)])
+
+    def test_reset_of_all_groups(self):
+        # Each group still needs one Metadata and two ListOffsets requests.
+        text = self.run_command('kafka-consumer-groups --reset-offsets --all-groups --all-topics --shift-by 1 --dry-run --export',
+                                limit=4 * COUNT)
+        self.assertEqual(text.split(), [f'{name},{name},0,{min(2, n + 1)}' for n, name in enumerate(NAMES)])
 
     def test_group_describe_continues_after_a_missing_group(self):
         groups = json.loads(self.run_command('jackdaw -o json group describe missing', *NAMES, status=4))
