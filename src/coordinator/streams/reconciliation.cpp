@@ -41,11 +41,27 @@ bool may_stay(const held_task& held, const task_list& target) {
   return wanted != nullptr && (wanted->role == held.role || held.role != task_role::active);
 }
 
+// Includes every member that can block one of the wanted tasks.
+std::vector<const streams_member*> possible_blockers(const streams_draft& group, std::optional<task_holders>& holders,
+                                                     const task_list& wanted) {
+  if (!holders) holders.emplace(group.stored().members());
+  // A member with a stale topology can block tasks that it does not hold.
+  if (group.topology && holders->has_stale_member(group.topology->epoch)) return group.members();
+  auto ids = holders->find(wanted);
+  for (const auto& [id, edit] : group.edits()) ids.insert(id);  // not indexed yet
+  std::vector<const streams_member*> members;
+  for (const auto id : ids) {
+    if (const auto* m = group.find(id)) members.push_back(m);
+  }
+  return members;
+}
+
 // The other members of a group, and the tasks that one member can't get because of them.
 class other_members {
  public:
-  other_members(const streams_draft& group, const streams_member& m) : group_(group), process_(m.process_id) {
-    for (const auto* other : group.members()) {
+  other_members(const streams_draft& group, const streams_member& m, const std::vector<const streams_member*>& members)
+      : group_(group), process_(m.process_id) {
+    for (const auto* other : members) {
       if (other->member_id == m.member_id) continue;
       others_.push_back(other);
       if (has_old_work(*other)) oldest_ = std::min(oldest_, other->topology_epoch);
@@ -94,7 +110,8 @@ class other_members {
 };
 
 // True if the member then has its whole target.
-bool acquire_free_tasks(const streams_draft& group, std::int32_t epoch, streams_member& m) {
+bool acquire_free_tasks(const streams_draft& group, std::optional<task_holders>& holders, std::int32_t epoch,
+                        streams_member& m) {
   task_list next;
   task_list missing;
   std::copy_if(m.target.begin(), m.target.end(), std::back_inserter(missing), [&m](const held_task& wanted) {
@@ -102,7 +119,9 @@ bool acquire_free_tasks(const streams_draft& group, std::int32_t epoch, streams_
     return held == nullptr || held->role != wanted.role;
   });
   // Most members keep their tasks in a new epoch, and need not visit the others.
-  const auto are_held = missing.empty() ? std::vector<bool>() : other_members(group, m).hold(missing);
+  const auto are_held = missing.empty()
+                            ? std::vector<bool>()
+                            : other_members(group, m, possible_blockers(group, holders, missing)).hold(missing);
   auto is_held = are_held.begin();
   bool is_complete = true;
   for (const auto& wanted : m.target) {
@@ -125,8 +144,8 @@ bool acquire_free_tasks(const streams_draft& group, std::int32_t epoch, streams_
 // A member that names its tasks without those that are asked back has given them back, or never heard that it got them:
 // it won't say so again. (It may just be opening them, if an answer was lost before; Kafka's coordinator can't know
 // either.)
-bool reconcile(streams_draft& group, const std::string& member_id, const std::optional<task_list>& owned,
-               bool is_joining) {
+bool reconcile(streams_draft& group, std::optional<task_holders>& holders, const std::string& member_id,
+               const std::optional<task_list>& owned, bool is_joining) {
   const auto* before = group.find(member_id);
   JD_ASSERT(before != nullptr, member_id);
   if (is_reconciled(*before, group.head)) return false;
@@ -144,7 +163,7 @@ bool reconcile(streams_draft& group, const std::string& member_id, const std::op
   } else {
     if (m.epoch != group.head.assignment_epoch) m.previous_epoch = m.epoch;
     m.epoch = group.head.assignment_epoch;
-    const bool is_complete = acquire_free_tasks(group, m.epoch, m);
+    const bool is_complete = acquire_free_tasks(group, holders, m.epoch, m);
     m.state = is_complete ? streams_member_state::stable : streams_member_state::unreleased_tasks;
   }
   const bool is_changed = !(m == *before);

@@ -11,14 +11,15 @@
 #include <optional>
 #include <string>
 
+#include "jackdaw/coordinator/streams/task_holders.hpp"
 #include "streams_draft.hpp"
 
 namespace jackdaw::coordinator {
 
 // `owned` is what the member says that it has, if it says so; a member that joins has nothing. True if the member was
-// changed.
-bool reconcile(streams_draft& group, const std::string& member_id, const std::optional<metadata::task_list>& owned,
-               bool is_joining);
+// changed. `holders` is the index of `group.stored()`; it is built here if it is needed and absent.
+bool reconcile(streams_draft& group, std::optional<task_holders>& holders, const std::string& member_id,
+               const std::optional<metadata::task_list>& owned, bool is_joining);
 
 // Null if it isn't in the list.
 const metadata::held_task* find_task(const metadata::task_list& list, const metadata::streams_task& id) noexcept;

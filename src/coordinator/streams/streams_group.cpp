@@ -78,7 +78,8 @@ streams_answer streams_group::heartbeat(const streams_heartbeat& r, const surrou
   const bool is_late = !own.advance_to(r.member_epoch);
   if (r.owned && !is_late) own.owned = r.owned;
   recount(r.member_id, own);
-  reconcile(t.draft, r.member_id, is_late ? own.owned : owned_by(r, own, now), r.member_epoch == joining_epoch);
+  reconcile(t.draft, holders_, r.member_id, is_late ? own.owned : owned_by(r, own, now),
+            r.member_epoch == joining_epoch);
   // `before` is valid until the record of this heartbeat is replayed.
   const auto* before = stored().find(r.member_id);
   const auto& m = *t.draft.find(r.member_id);
@@ -88,9 +89,14 @@ streams_answer streams_group::heartbeat(const streams_heartbeat& r, const surrou
   return answer(t, r, before);
 }
 
-void streams_group::write_changes(assignment_context& t, group_effects& out) const {
+void streams_group::write_changes(assignment_context& t, group_effects& out) {
   if (t.draft.moves_endpoints()) ++t.draft.head.endpoint_epoch;
-  if (auto record = t.draft.record_for(id_)) out.records.push_back(std::move(*record));
+  auto record = t.draft.record_for(id_);
+  if (!record) return;
+  out.records.push_back(std::move(*record));
+  is_own_change_ = true;
+  if (!holders_) return;
+  for (const auto& [id, m] : t.draft.edits()) holders_->update(stored().find(id), m ? &*m : nullptr);
 }
 
 error_code streams_group::describe_topology(const std::string& member_id, metadata::streams_description description,
@@ -187,7 +193,10 @@ void streams_group::on_time(const surroundings& s, now_t now, group_effects& out
 
 // ---- what the runtime asks
 
-void streams_group::replayed(const group_entry* newest) { state_ = newest ? newest->shared_kind() : nullptr; }
+void streams_group::replayed(const group_entry* newest) {
+  state_ = newest ? newest->shared_kind() : nullptr;
+  if (!std::exchange(is_own_change_, false)) holders_.reset();
+}
 
 // If the records were lost, members that joined by them are gone, and members that left by them are back.
 void streams_group::ended(std::int32_t /*generation*/, error_code outcome, const surroundings& /*s*/, now_t now,
@@ -196,7 +205,7 @@ void streams_group::ended(std::int32_t /*generation*/, error_code outcome, const
 }
 
 std::size_t streams_group::bytes() const noexcept {
-  return sizeof *this + id_.size() + history_.bytes() + sessions_bytes_;
+  return sizeof *this + id_.size() + history_.bytes() + sessions_bytes_ + (holders_ ? holders_->bytes() : 0);
 }
 
 const streams_group::copies* streams_group::find_copies(const std::string& member_id) const noexcept {

@@ -18,6 +18,7 @@
 #include "jackdaw/coordinator/runtime/group_description.hpp"
 #include "jackdaw/coordinator/runtime/stored_kinds.hpp"
 #include "jackdaw/coordinator/streams/streams_settings.hpp"
+#include "jackdaw/coordinator/streams/task_holders.hpp"
 
 namespace jackdaw::coordinator {
 
@@ -98,7 +99,7 @@ class streams_group : public assigned_group<streams_member_session> {
   std::vector<status_report> status_of(const assignment_context& t, const metadata::streams_member& m) const;
   bool wants_description(const assignment_context& t) const noexcept;
 
-  void write_changes(assignment_context& t, group_effects& out) const;
+  void write_changes(assignment_context& t, group_effects& out);
   static task_offsets known_offsets(const assignment_context& t, task_offsets reported);
   const streams_settings& settings(const surroundings& s);
   streams_member_session& renew_session(const std::string& member_id, now_t now);
@@ -121,6 +122,9 @@ class streams_group : public assigned_group<streams_member_session> {
   time_point assigned_at_ = time_point::min();  // when the last assignment was made
   std::size_t assigned_count_ = 0;              // members and tasks of that assignment
   std::size_t sessions_bytes_ = 0;              // a running total: bytes() is called after each request
+  // Built on first use. It follows the group's own records; any other change of the stored state discards it.
+  std::optional<task_holders> holders_{};
+  bool is_own_change_ = false;  // the next replay is of the record from write_changes()
 };
 
 // What the runtime needs from every kind of group.
