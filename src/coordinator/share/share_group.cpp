@@ -80,6 +80,7 @@ void share_group::write_changes(share_draft& draft, group_effects& out) {
   history_.join_done(head.group_epoch, draft.size(), now_);
   history_.sync_done(now_);
   out.generation = head.group_epoch;
+  seen_epoch_ = head.group_epoch;  // the sessions already match this record, so its replay need not visit them
   out.records.push_back(changed_record(id_, metadata::share_group_change{draft.release_edits(), {}}));
 }
 

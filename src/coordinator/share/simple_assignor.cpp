@@ -16,7 +16,7 @@ share_assignment assign_shares(const metadata::image& image,
   share_assignment all;
   std::map<std::string_view, std::vector<share_assignment::mapped_type*>> subscribers;
   for (const auto* m : members) {
-    auto& assigned = all[m->member_id];
+    auto& assigned = all.try_emplace(all.end(), m->member_id)->second;
     for (const auto& topic : m->topics) subscribers[topic].push_back(&assigned);
   }
   // Without it all topics with few partitions would go to the first members.
