@@ -85,9 +85,10 @@ std::size_t classic_group::bytes_of(const member& m) noexcept {
   return bytes + m.assignment.size() + bytes_of(m.protocols);
 }
 
-std::size_t classic_group::bytes_of(const join_request& r) noexcept {
-  return sizeof(late_join) + r.member_id.size() + r.client_id.size() + r.client_host.size() + r.reason.size() +
-         (r.instance_id ? r.instance_id->size() : 0) + bytes_of(r.protocols);
+std::size_t classic_group::late_join::bytes() const noexcept {
+  const auto& r = request;
+  return sizeof *this + new_member_id.size() + r.member_id.size() + r.client_id.size() + r.client_host.size() +
+         r.reason.size() + (r.instance_id ? r.instance_id->size() : 0) + bytes_of(r.protocols);
 }
 
 std::size_t classic_group::bytes() const noexcept {

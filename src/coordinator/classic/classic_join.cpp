@@ -50,8 +50,8 @@ std::optional<join_answer> classic_group::join(join_request r, waiter w, const s
   if (!supports(r.protocol_type, r.protocols))
     return refused_join(error_code::inconsistent_group_protocol, r.member_id);
   if (must_wait(r, now)) {
-    late_bytes_ += bytes_of(r) + new_member_id.size();
     late_joins_.push_back({std::move(r), w, new_member_id});
+    late_bytes_ += late_joins_.back().bytes();
     deadline(late_until_);
     return std::nullopt;
   }

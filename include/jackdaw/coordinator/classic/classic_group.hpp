@@ -164,7 +164,6 @@ class classic_group {
   void set_assignment(member& m, blob assignment);
   static std::size_t bytes_of(const std::vector<member_protocol>& protocols) noexcept;
   static std::size_t bytes_of(const member& m) noexcept;
-  static std::size_t bytes_of(const join_request& r) noexcept;
   void answer_sync(member& m, protocol::error_code error, now_t now, group_effects& out);
   void session_begins(member& m, now_t now);
   void deadline(time_point when) noexcept;
@@ -201,6 +200,8 @@ class classic_group {
     join_request request;
     waiter from = no_waiter;
     std::string new_member_id;
+
+    std::size_t bytes() const noexcept;
   };
   std::vector<late_join> late_joins_;
   std::size_t late_bytes_ = 0;
