@@ -21,6 +21,7 @@ class offset_reader {
   static constexpr int throttled_fetches_max = 100;
 
   const net::topic_metadata& topic() const;
+  bool finds_new_leader(const partition_outcome& outcome);
   failure unavailable(const partition_outcome& outcome) const;
   void pass_before(offset end, const std::string& reason = "there is no record at this offset, or it was deleted");
   void pass_out_of_range();
@@ -34,14 +35,21 @@ class offset_reader {
   std::span<const offset> rest_;
   bounded_batch_reader reader_;
   std::int64_t batch_bytes_ = 0;
+  bool has_refreshed_metadata_ = false;
 };
 
 // Looked up for each request, because the visitor can refresh the client's metadata.
 const net::topic_metadata& offset_reader::topic() const {
-  const auto& found = cached_record_topic(client_, wanted_.topic);
+  const auto& found = *loaded_topic(client_, wanted_.topic);
   if (found.id == wanted_.topic_id) return found;
   throw failure(failure_kind::already_exists,
                 "Topic '" + wanted_.topic + "' was recreated, or the token belongs to another topic. Start again.");
+}
+
+// The cached metadata can be stale. One refresh is enough for that, and a later failure is reported.
+bool offset_reader::finds_new_leader(const partition_outcome& outcome) {
+  if (!is_retriable(outcome.error) || std::exchange(has_refreshed_metadata_, true)) return false;
+  return record_leader(load_record_topic(client_, wanted_.topic), wanted_.partition) != outcome.leader;
 }
 
 failure offset_reader::unavailable(const partition_outcome& outcome) const {
@@ -82,6 +90,7 @@ void offset_reader::read_batch(const protocol::batch_view& batch, bool is_visibl
 
 void offset_reader::consume(const fetch_window& window, const fetched_window& got) {
   if (got.error == protocol::error_code::offset_out_of_range) return pass_out_of_range();
+  if (finds_new_leader(got)) return;
   if (got.error != protocol::error_code::none || got.data == nullptr) throw unavailable(got);
   if (got.end <= window.from) {
     const offset end = wanted_.allows_uncommitted ? got.data->high_watermark : got.data->last_stable_offset;

@@ -21,7 +21,7 @@ struct offset_visitor {
   std::function<void(offset, const std::string& reason)> missing;
 };
 
-// Uses the client's cached metadata.
+// Starts with the client's cached metadata.
 // Throws if the partition is unavailable, because its records are then not known to be missing.
 void read_offsets(net::client& client, const wanted_offsets& wanted, record_memory& memory,
                   const offset_visitor& visitor);

@@ -71,12 +71,6 @@ const net::topic_metadata& load_record_topic(net::client& client, const std::str
   return *topic;
 }
 
-const net::topic_metadata& cached_record_topic(net::client& client, const std::string& name) {
-  const auto* topic = client.metadata().topic(name);
-  const bool is_usable = topic != nullptr && topic->error == protocol::error_code::none && !topic->partitions.empty();
-  return is_usable ? *topic : load_record_topic(client, name);
-}
-
 broker_id record_leader(const net::topic_metadata& topic, partition_id partition) {
   const auto index = static_cast<std::size_t>(partition.value());
   if (index < topic.partitions.size()) return topic.partitions[index].leader;

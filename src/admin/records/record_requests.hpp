@@ -8,8 +8,6 @@ namespace jackdaw::admin {
 
 // Loads current metadata, or throws. The result is valid until the client's next metadata request.
 const net::topic_metadata& load_record_topic(net::client& client, const std::string& name);
-// Like load_record_topic, but sends no request if the client already has the topic's metadata.
-const net::topic_metadata& cached_record_topic(net::client& client, const std::string& name);
 // -1 if the partition is offline. Throws if it does not exist.
 broker_id record_leader(const net::topic_metadata& topic, partition_id partition);
 std::string record_partition_name(std::string_view topic, partition_id partition);

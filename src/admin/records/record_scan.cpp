@@ -52,6 +52,7 @@ class scan_step {
   const net::topic_metadata* topic_ = nullptr;
   std::vector<scan_lane> lanes_;
   std::map<partition_id, offset> initial_ends_;
+  std::map<broker_id, std::string> unreachable_leaders_;  // with the cause
   std::int64_t started_ms_ = wall_clock_ms();
   net::client::clock::time_point until_;
   std::size_t round_partitions_ = scan_first_round_partitions;
@@ -93,6 +94,7 @@ void scan_step::record_failure(scan_lane& lane, const partition_outcome& what) {
     lane.unavailable = {what.leader, "the partition has no leader"};
   } else if (what.error == code::network_exception) {
     lane.unavailable = {what.leader, what.cause};
+    unreachable_leaders_.emplace(what.leader, what.cause);
   } else if (++lane.failures == scan_attempts_max) {
     const auto returned = what.error == code::none ? "no records" : std::string(name_of(what.error));
     lane.unavailable = {what.leader, "the leader returned " + returned};
@@ -168,6 +170,11 @@ scan_step::lane_list scan_step::wanted_lanes() {
   lane_list lanes;
   for (auto& lane : lanes_) {
     if (lane.needs_offsets || !builder_.wants(lane)) continue;
+    // Otherwise, each round would wait for the same leader to time out.
+    if (const auto at = unreachable_leaders_.find(record_leader(*topic_, lane.id)); at != unreachable_leaders_.end()) {
+      lane.unavailable = {at->first, at->second};
+      continue;
+    }
     if (cursor_.is_forward() ? lane.low < lane.log_start : lane.high <= lane.log_start)
       builder_.skip(lane, {lane.low, lane.log_start}, "the records were deleted before they were read");
     if (builder_.wants(lane)) lanes.push_back(&lane);
@@ -300,7 +307,7 @@ scan_page scan_records(net::client& client, const scan_request& request, record_
 
 scan_page scan_with_cached_metadata(net::client& client, const scan_request& request, record_memory& memory,
                                     omissions& omitted) {
-  return scan_step(client, request, memory, nullptr).run(cached_record_topic(client, request.topic), omitted);
+  return scan_step(client, request, memory, nullptr).run(*loaded_topic(client, request.topic), omitted);
 }
 
 scan_page scan_rendered_records(net::client& client, const scan_request& request, rendered_page& rendered,

@@ -44,6 +44,8 @@ struct fake_topic {
   std::function<void()> before_request = [] {};
   protocol::error_code produce_error = protocol::error_code::none;
   std::optional<errc> produce_failure;
+  broker_id unresponsive_broker{INT32_MAX};
+  int timeouts = 0;
   int fetches = 0;
   std::size_t fetched_partitions = 0;
   int produces = 0;
@@ -61,6 +63,10 @@ class fake_topic_transport final : public net::client_transport {
   void send(net::raw_request request, broker_id to) override {
     topic_.before_request();
     to_ = to;
+    if (to == topic_.unresponsive_broker) {
+      ++topic_.timeouts;
+      return request.done(fail(errc::timed_out, "timed out"));
+    }
     if (request.key == protocol::api_key::produce && topic_.produce_failure)
       return request.done(fail(*topic_.produce_failure, "failed"));
     switch (request.key) {

@@ -3,6 +3,7 @@
 #include "fake_topic.hpp"
 #include "jackdaw/admin/record_writes.hpp"
 #include "jackdaw/base/random.hpp"
+#include "records/offset_reader.hpp"
 
 namespace jackdaw::admin {
 namespace {
@@ -184,6 +185,18 @@ TEST(record_scan, keeps_an_offline_partition_in_the_cursor) {
   EXPECT_EQ(topic.found, (offsets_by_partition{{0, {0}}, {1, {0}}}));
 }
 
+TEST(record_scan, a_page_waits_only_once_for_an_unresponsive_leader) {
+  scanned_topic topic(1000, record_order::oldest_first, 2);
+  topic.step();
+  topic.unresponsive_broker = broker_id{1};
+  EXPECT_EQ(topic.step().unavailable.size(), 1000U);
+  EXPECT_EQ(topic.timeouts, 1);
+  topic.unresponsive_broker = broker_id{2};
+  topic.request.limit = 1000;
+  topic.read_all();
+  for (int p = 0; p < 1000; ++p) ASSERT_EQ(topic.found[p], (std::vector<std::int64_t>{0, 1}));
+}
+
 TEST(record_scan, tail_follows_new_records_and_partitions) {
   scanned_topic topic(1, record_order::newest_first, 1);
   topic.request.cursor = topic.step().tail_cursor.value_or("");
@@ -205,6 +218,21 @@ TEST(record_scan, rejects_truncated_cursors_and_recreated_topics) {
   topic.request.cursor = cursor;
   topic.id = {2, 2};
   EXPECT_EQ(attempt([&] { topic.step(); }).error().status, failure_kind::already_exists);
+}
+
+TEST(offset_reader, reads_from_the_new_leader_if_the_cached_metadata_is_stale) {
+  scanned_topic topic(1, record_order::oldest_first, 3);
+  topic.step();
+  topic.logs[0].leader = broker_id{2};
+  record_memory memory([](std::size_t) {}, topic.capacity);
+  const std::vector wanted{offset{0}, offset{2}};
+  std::vector<offset> found;
+  const auto visit = [&](const protocol::record_view& record, const record_origin&) {
+    found.push_back(record.offset);
+    return true;
+  };
+  read_offsets(topic.client, {"t", topic.id, partition_id{0}, wanted}, memory, {visit, [](offset, const auto&) {}});
+  EXPECT_EQ(found, wanted);
 }
 
 TEST(record_writes, reports_an_unknown_outcome_without_retrying) {
