@@ -100,6 +100,15 @@ struct txn_index::content {
     const auto stored = load_be<std::uint32_t>(checksums.data() + i * checksum_bytes);
     return stored == no_checksum || stored == checksum_of(bytes_view(entries).subspan(i * entry_bytes, entry_bytes));
   }
+  // Appends the entries to their predecessors in `found`. Returns false at the first corrupt or missing entry.
+  bool append_valid(std::vector<aborted_transaction>& found) const {
+    const auto decoded = decode_entries(entries);
+    for (std::size_t i = 0; i < decoded.size(); ++i) {
+      if (!is_intact(i) || !may_follow(decoded[i], found.empty() ? no_offset : found.back().last_offset)) return false;
+      found.push_back(decoded[i]);
+    }
+    return decoded.size() == count();
+  }
 };
 
 txn_index::txn_index(disk& d, const std::string& directory, offset base, const char* suffix)
@@ -120,14 +129,11 @@ result<txn_index::content> txn_index::load() const {
 result<std::vector<aborted_transaction>> txn_index::read() const {
   const auto stored = load();
   if (!stored) return stored.error();
-  auto entries = decode_entries(stored->entries);
-  std::size_t intact = 0;
-  while (intact < entries.size() && stored->is_intact(intact) &&
-         may_follow(entries[intact], intact == 0 ? no_offset : entries[intact - 1].last_offset))
-    ++intact;
-  if (intact == stored->count()) return entries;
+  std::vector<aborted_transaction> entries;
+  if (stored->append_valid(entries)) return entries;
   if (!exists()) return fail(errc::busy, entries_path_ + " was deleted concurrently");
-  return fail(errc::corrupt, "entry " + std::to_string(intact) + " of " + entries_path_ + " is corrupt or missing");
+  return fail(errc::corrupt,
+              "entry " + std::to_string(entries.size()) + " of " + entries_path_ + " is corrupt or missing");
 }
 
 // A deletion renames the segment's batches first.
@@ -163,13 +169,7 @@ std::optional<std::vector<aborted_transaction>> txn_index::try_read_range(offset
     // Checksums beyond the end of their file stay zero, which means none.
     if (checksums && !(*checksums)->read_at(block.checksums, next * checksum_bytes)) return std::nullopt;
     const auto got = (*entries)->read_at(block.entries, next * entry_bytes);
-    const auto decoded = decode_entries(block.entries);
-    if (!got || *got != block.entries.size() || decoded.size() != wanted) return std::nullopt;
-    for (std::size_t i = 0; i < decoded.size(); ++i) {
-      if (!block.is_intact(i) || !may_follow(decoded[i], found.empty() ? no_offset : found.back().last_offset))
-        return std::nullopt;
-      found.push_back(decoded[i]);
-    }
+    if (!got || *got != block.entries.size() || !block.append_valid(found)) return std::nullopt;
     if (found.back().last_stable_offset >= upper_bound) break;
   }
   return found;
