@@ -19,18 +19,20 @@ using protocol::error_code;
 
 namespace {
 
-// Inserts items into an ascending list that has each once. True if some were new.
 template <class Item>
-bool insert(std::vector<Item>& list, std::vector<Item> items) {
+bool contains_all(const std::vector<Item>& sorted, const std::vector<Item>& items) {
+  return std::ranges::all_of(items, [&](const Item& item) { return std::ranges::binary_search(sorted, item); });
+}
+
+// Keeps the list ascending and free of duplicates.
+template <class Item>
+void insert(std::vector<Item>& list, std::vector<Item> items) {
   std::sort(items.begin(), items.end());
   items.erase(std::unique(items.begin(), items.end()), items.end());
-  if (std::includes(list.begin(), list.end(), items.begin(), items.end())) return false;
-  std::vector<Item> all;
-  all.reserve(list.size() + items.size());
-  std::set_union(std::make_move_iterator(list.begin()), std::make_move_iterator(list.end()),
-                 std::make_move_iterator(items.begin()), std::make_move_iterator(items.end()), std::back_inserter(all));
-  list = std::move(all);
-  return true;
+  std::erase_if(items, [&](const Item& item) { return std::ranges::binary_search(list, item); });
+  const auto added =
+      list.insert(list.end(), std::make_move_iterator(items.begin()), std::make_move_iterator(items.end()));
+  std::inplace_merge(list.begin(), added, list.end());
 }
 
 member_claim claim_of(const pending_offsets_request& r) {
@@ -128,8 +130,14 @@ error_code transaction_requests::check_add(const producer_claim& claim) const {
 std::vector<metadata::record> transaction_requests::begin_or_extend(
     const producer_claim& claim, std::int16_t version, now_t now, const std::vector<transaction_partition>& partitions,
     const std::vector<std::string>& groups) {
-  stored_transaction next = *find(claim.transactional_id);
-  const bool begins = next.state != transaction_state::ongoing;
+  const auto& known = *find(claim.transactional_id);
+  const bool begins = known.state != transaction_state::ongoing;
+  if (!begins && contains_all(known.partitions, partitions) && contains_all(known.groups, groups)) return {};
+  // Built in place, because each copy can allocate a topic name per partition.
+  std::vector<metadata::record> records(1);
+  auto& next = records.front().emplace<stored_transaction>();
+  next.partitions.reserve(known.partitions.size() + partitions.size());
+  next = known;
   if (begins) {
     next.state = transaction_state::ongoing;
     next.partitions.clear();
@@ -137,13 +145,11 @@ std::vector<metadata::record> transaction_requests::begin_or_extend(
     next.started_at = now.wall;
   }
   next.version = version;
-  bool has_news = begins;
-  has_news |= insert(next.partitions, partitions);
-  has_news |= insert(next.groups, groups);
-  if (!has_news) return {};
+  insert(next.partitions, partitions);
+  insert(next.groups, groups);
   next.changed_at = change_time(next.changed_at, now.wall);
   if (begins) schedule_check(next.transactional_id, now.steady + duration_of_ms(next.timeout_ms));
-  return {std::move(next)};
+  return records;
 }
 
 // Without records the transaction has all partitions already, but the record that added them may still be on its way to

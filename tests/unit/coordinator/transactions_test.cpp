@@ -13,6 +13,26 @@ TEST_F(transactions, a_new_producer_fences_the_one_before_it) {
   EXPECT_EQ(add({"other", producer_id{100}, producer_epoch{0}}, t0), ec::invalid_producer_id_mapping);
 }
 
+TEST_F(transactions, added_partitions_are_stored_sorted_and_once) {
+  const transaction_partition a0{"a", {2, 2}, partition_id{0}};
+  const transaction_partition z0{"z", {3, 3}, partition_id{0}};
+  const auto records_to_add = [&](const std::vector<transaction_partition>& partitions) {
+    coordinator_effects out;
+    core->transactions.add(claim(100, 0), 0, partitions, ++last, now, out);
+    const auto count = out.proposals.size();
+    const auto w = take(out);
+    store();
+    EXPECT_EQ(outcome(w), ec::none);
+    return count;
+  };
+  init();
+  EXPECT_EQ(records_to_add({t1}), 1U);
+  EXPECT_EQ(records_to_add({z0, t1, a0, z0}), 1U);
+  EXPECT_EQ(records_to_add({z0, a0, z0}), 0U);
+  EXPECT_EQ(records_to_add({t0}), 1U);
+  EXPECT_EQ(stored().partitions, (std::vector{a0, t0, t1, z0}));
+}
+
 TEST_F(transactions, wrong_questions_change_nothing) {
   EXPECT_EQ(init({"", {}, {}}), "INVALID_REQUEST");
   EXPECT_EQ(init(claim(-1, -1), 0), "INVALID_TRANSACTION_TIMEOUT");
