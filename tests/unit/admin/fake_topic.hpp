@@ -22,6 +22,7 @@ struct fake_log {
   offset start{0};
   offset end{0};
   broker_id leader{1};
+  bool has_stale_high_watermark = false;  // a new leader that cannot serve its records yet
 
   void append(protocol::batch_builder& builder) {
     const auto batch = builder.finish().value();
@@ -121,6 +122,8 @@ class fake_topic_transport final : public net::client_transport {
       const auto& log = log_of(p.partition_index);
       rows.emplace_back().partition_index = p.partition_index;
       rows.back().offset = p.timestamp == -1 ? log.end : log.start;
+      if (p.timestamp == -1 && log.has_stale_high_watermark)
+        rows.back().error_code = protocol::error_code::offset_not_available;
       if (log.leader != to_) rows.back().error_code = protocol::error_code::not_leader_or_follower;
     }
     return out;
@@ -150,7 +153,7 @@ class fake_topic_transport final : public net::client_transport {
       if (p.fetch_offset < log.start || p.fetch_offset > log.end)
         row.error_code = protocol::error_code::offset_out_of_range;
       if (log.leader != to_) row.error_code = protocol::error_code::not_leader_or_follower;
-      if (row.error_code != protocol::error_code::none) continue;
+      if (row.error_code != protocol::error_code::none || log.has_stale_high_watermark) continue;
       auto& bytes = records_.emplace_back();
       for (const auto& batch : log.batches) {
         if (protocol::batch_view(batch.bytes).last_offset() < p.fetch_offset) continue;

@@ -235,6 +235,22 @@ TEST(offset_reader, reads_from_the_new_leader_if_the_cached_metadata_is_stale) {
   EXPECT_EQ(found, wanted);
 }
 
+TEST(offset_reader, does_not_report_records_as_missing_while_the_high_watermark_is_stale) {
+  scanned_topic topic(1, record_order::oldest_first, 3);
+  topic.step();
+  record_memory memory([](std::size_t) {}, topic.capacity);
+  const std::vector wanted{offset{3}};
+  std::vector<offset> missing;
+  const offset_visitor visitor{{}, [&](offset at, const auto&) { missing.push_back(at); }};
+  const auto read = [&] { read_offsets(topic.client, {"t", topic.id, partition_id{0}, wanted}, memory, visitor); };
+  topic.logs[0].has_stale_high_watermark = true;
+  EXPECT_THROW(read(), failure);
+  EXPECT_TRUE(missing.empty());
+  topic.logs[0].has_stale_high_watermark = false;
+  read();
+  EXPECT_EQ(missing, wanted);
+}
+
 TEST(record_writes, reports_an_unknown_outcome_without_retrying) {
   scanned_topic topic(1);
   record_memory memory([](std::size_t) {}, topic.capacity);
