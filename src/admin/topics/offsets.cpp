@@ -118,9 +118,7 @@ offsets_by_topic list_offsets(net::client& client, const partitions_by_topic& pa
 
 offsets_by_topic list_available_offsets(net::client& client, const partitions_by_topic& partitions,
                                         std::int64_t timestamp, topic_failures& failed) {
-  auto found = list_offsets_with_retries(client, partitions, timestamp, /*is_read_committed=*/false, &failed);
-  for (const auto& [topic, cause] : failed) found.erase(topic);
-  return found;
+  return list_offsets_with_retries(client, partitions, timestamp, /*is_read_committed=*/false, &failed);
 }
 
 offsets_by_topic last_stable_offsets(net::client& client, const partitions_by_topic& partitions) {

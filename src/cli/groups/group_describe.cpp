@@ -99,12 +99,11 @@ void describe(context& ctx, const describe_groups_options& o) {
   protocol::json_printer json;
   json.begin_array();
   bool is_first = true;
-  std::optional<failure> failed;
+  std::vector<failure> errors;
   for (const auto& name : o.names) {
     const auto& group = groups.at(name);
     if (!group || group->state == "Dead") {
-      if (failed) ctx.note(failed->text);
-      failed = group ? no_such_group(name) : group.error();
+      errors.push_back(group ? no_such_group(name) : group.error());
       continue;
     }
     if (ctx.is_json()) {
@@ -116,7 +115,7 @@ void describe(context& ctx, const describe_groups_options& o) {
   }
   json.end_array();
   if (ctx.is_json()) context::print(json);
-  if (failed) throw *failed;
+  context::report_failures(std::move(errors));
 }
 
 }  // namespace

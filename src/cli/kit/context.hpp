@@ -5,6 +5,7 @@
 #include <functional>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "failure.hpp"
 #include "jackdaw/admin/requests.hpp"
@@ -45,6 +46,8 @@ class context {
   static void print(std::string_view text);
   // A line for people, on standard error; nothing with -o json.
   void note(std::string_view text) const;
+  // For a command that continues after failures. Throws one, and prints the others on standard error.
+  static void report_failures(std::vector<failure> failures);
 
  private:
   std::unique_ptr<net::client> make_client(std::chrono::milliseconds timeout_max);

@@ -77,12 +77,14 @@ void print_selected(net::client& client, const std::map<std::string, std::set<pa
     }
   }
   topic_failures failed;
-  for (const auto& [topic, offsets] : list_available_offsets(client, online, time, failed)) {
+  auto found = list_available_offsets(client, online, time, failed);
+  for (const auto& [topic, offsets] : found) {
     for (const auto& [p, at] : offsets)
       if (at.value() >= 0) context::print(fmt::format("{}:{}:{}\n", topic, p.value(), at.value()));
   }
   for (const auto& [topic, cause] : failed) {
-    for (const partition_id p : online[topic]) report_skipped(topic, p, cause.text);
+    for (const partition_id p : online[topic])
+      if (!found[topic].contains(p)) report_skipped(topic, p, cause.text);
   }
   // An error code from a broker does not change the exit status, but an unreachable leader does.
   for (const auto& [topic, cause] : failed)

@@ -85,9 +85,9 @@ void generate(context& ctx, const given_flags& given) {
     brokers.emplace_back(id);
   }
   auto& client = ctx.client();
-  find_topics(client, *topics);
-  // For an empty list, find_topics sends no request, but the brokers are still needed.
-  if (topics->empty()) need(client.refresh_metadata(std::vector<std::string>{}));
+  // Unlike find_topics, this loads the brokers for an empty list too.
+  need(client.refresh_metadata(*topics));
+  for (const auto& topic : *topics) loaded_topic(client, topic);
   check_brokers(client, brokers);
   auto moves = spread_topics(client.metadata(), *topics, brokers, !given.has("--disable-rack-aware"));
   say("Current partition replica assignment");

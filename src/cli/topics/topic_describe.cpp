@@ -103,7 +103,10 @@ offsets_by_topic read_offsets(net::client& client, described_topics& topics, std
   partitions_by_topic partitions;
   for (const auto& [name, topic] : topics) partitions[name] = all_partitions(topic.metadata);
   auto found = list_available_offsets(client, partitions, timestamp, failed);
-  for (const auto& [name, cause] : failed) topics.erase(name);
+  for (const auto& [name, cause] : failed) {
+    topics.erase(name);
+    found.erase(name);
+  }
   return found;
 }
 
@@ -264,9 +267,7 @@ void describe(context& ctx, const describe_topics_options& o) {
   json.end_array();
   // An empty array would mean that there are no topics.
   if (ctx.is_json() && (!topics.empty() || errors.empty())) context::print(json);
-  // The first failure determines the exit status.
-  for (std::size_t i = 1; i < errors.size(); ++i) ctx.note(errors[i].text);
-  if (!errors.empty()) throw failure(errors.front());
+  context::report_failures(std::move(errors));
 }
 
 }  // namespace

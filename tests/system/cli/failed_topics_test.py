@@ -28,6 +28,9 @@ class FailedTopics(unittest.TestCase):
         for name, leader in LEADERS.items():
             client.create_topic(name, 1, nodes=[leader])
             cls.nodes.leaders(name, [1] if leader == 1 else [1, leader])
+        client.create_topic('wide', 1, nodes=[1])
+        client.ask('create_partitions', 3, topics=[{'name': 'wide', 'count': 2, 'assignments': [{'broker_ids': [3]}]}], timeout_ms=30_000)
+        cls.nodes.ask(lambda client: len(client.metadata(['wide'])[1]['wide'][1]) == 2 or None, [1])
         client.produce('working', 0, [b'x'] * 3)
         # With an ACL, the topic no longer allows every operation: its configs become unreadable.
         client.ask('create_acls', 3, creations=[{'resource_type': TOPIC, 'resource_name': 'hidden', 'resource_pattern_type': LITERAL,
@@ -55,6 +58,17 @@ class FailedTopics(unittest.TestCase):
         self.assertIn('missing', done.stderr)
         self.assertEqual(self.run_command('jackdaw -o json topic describe missing', status=4).stdout, '')
 
+    def test_json_output_reports_every_failure(self):
+        done = self.run_command('jackdaw -o json topic describe hidden missing working', status=1)
+        self.assertEqual(re.findall(r"topic '(\w+)'", done.stderr), ['missing', 'hidden'])
+        done = self.run_command('jackdaw -o json group describe one two', status=4)
+        self.assertEqual(re.findall(r"group '(\w+)'", done.stderr), ['one', 'two'])
+
+    def test_get_offsets_prints_the_working_partitions_of_a_topic(self):
+        done = self.run_command('kafka-get-offsets --topic wide', status=1)
+        self.assertEqual(done.stdout.split(), ['wide:0:0'])
+        self.assertEqual(re.findall(r'topic-partition (\S+)', done.stderr), ['wide:1'])
+
     def test_get_offsets_skips_an_offline_partition(self):
         done = self.run_command('kafka-get-offsets --topic offline|working', status=0)
         self.assertEqual(done.stdout.split(), ['working:0:3'])
@@ -67,7 +81,7 @@ class FailedTopics(unittest.TestCase):
 
     def test_kafka_configs_reports_a_denied_topic(self):
         done = self.run_command('kafka-configs --describe --entity-type topics', status=1)
-        self.assertEqual(re.findall(r'configs for topic (\S+)', done.stdout), [name for name in LEADERS if name != 'hidden'])
+        self.assertEqual(re.findall(r'configs for topic (\S+)', done.stdout), sorted({*LEADERS, 'wide'} - {'hidden'}))
 
 
 if __name__ == '__main__':
