@@ -262,7 +262,8 @@ bool is_same_work(const streams_topology& a, const streams_topology& b) {
 streams_topology followed_by(const streams_topology* before, streams_topology next) {
   for (auto& s : next.subtopologies) {
     const auto* known = before != nullptr ? find_subtopology(*before, s.id) : nullptr;
-    s.since_epoch = known != nullptr && is_same_work(*known, s) ? known->since_epoch : next.epoch;
+    // An empty group also accepts a lower epoch, as after an application's rollback.
+    s.since_epoch = known != nullptr && is_same_work(*known, s) ? std::min(known->since_epoch, next.epoch) : next.epoch;
   }
   return next;
 }

@@ -159,6 +159,18 @@ TEST_F(streams_group_test, wrong_epochs_are_fenced_and_a_lost_answer_is_forgiven
   EXPECT_EQ(ask(r).error, error_code::unknown_member_id);
 }
 
+TEST_F(streams_group_test, an_empty_group_assigns_tasks_after_a_topology_rollback) {
+  auto& newer = add("a", "p1");
+  newer.topology = std::make_shared<const metadata::streams_topology>(word_count(1));
+  beat(newer);
+  auto leave = newer.next();
+  leave.member_epoch = leaving_epoch;
+  ASSERT_EQ(ask(leave).error, error_code::none);
+  auto& older = add("b", "p2");
+  for (int i = 0; i < 3; ++i) beat(older);
+  EXPECT_EQ(older.count(task_role::active), 8U);
+}
+
 TEST_F(streams_group_test, a_newer_topology_takes_over_member_by_member) {
   auto& a = add("a", "p1");
   auto& b = add("b", "p2");
