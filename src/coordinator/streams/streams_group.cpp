@@ -164,8 +164,10 @@ void streams_group::note_settled(const assignment_context& t, const streams_memb
   if (!is_reconciled(m, head) || (before != nullptr && is_reconciled(*before, head))) return;
   if (head.assignment_epoch != head.group_epoch) return;  // the assignment is still being delayed
   const bool is_recorded = history_.reports().empty() || history_.reports().back().synced_after_ms >= 0;
-  if (!is_recorded && t.draft.all_members([&head](const streams_member& each) { return is_reconciled(each, head); }))
-    history_.sync_done(t.now);
+  if (is_recorded && !holders_) return;
+  if (!t.draft.all_members([&head](const streams_member& each) { return is_reconciled(each, head); })) return;
+  if (!is_recorded) history_.sync_done(t.now);
+  holders_.reset();  // only a rebalance needs its memory
 }
 
 void streams_group::adopt_members(now_t now) {

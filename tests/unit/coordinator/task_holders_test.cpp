@@ -31,6 +31,14 @@ TEST_F(task_holders_test, a_member_holds_a_task_until_its_revocation_completes) 
   EXPECT_EQ(index.bytes(), 0U);
 }
 
+TEST_F(task_holders_test, a_stable_group_frees_the_index) {
+  beat(add("a", "p1"));
+  beat(add("b", "p2"));
+  const auto while_rebalancing = core->groups.use().used_bytes;
+  converge();
+  EXPECT_LT(core->groups.use().used_bytes + task_holders(group().members()).bytes() / 2, while_rebalancing);
+}
+
 TEST_F(task_holders_test, a_task_stays_held_if_the_record_that_released_it_is_lost) {
   auto& a = add("a", "p1");
   beat(a);
