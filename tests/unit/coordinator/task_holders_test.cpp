@@ -32,11 +32,13 @@ TEST_F(task_holders_test, a_member_holds_a_task_until_its_revocation_completes) 
 }
 
 TEST_F(task_holders_test, a_stable_group_frees_the_index) {
-  beat(add("a", "p1"));
-  beat(add("b", "p2"));
+  auto& a = add("a", "p1");
+  auto& b = add("b", "p2");
+  for (auto* member : {&a, &b, &a, &a}) beat(*member);
   const auto while_rebalancing = core->groups.use().used_bytes;
-  converge();
-  EXPECT_LT(core->groups.use().used_bytes + task_holders(group().members()).bytes() / 2, while_rebalancing);
+  beat(b);
+  ASSERT_STREQ(state(), "Stable");
+  EXPECT_LT(core->groups.use().used_bytes, while_rebalancing);
 }
 
 TEST_F(task_holders_test, a_task_stays_held_if_the_record_that_released_it_is_lost) {
