@@ -93,11 +93,8 @@ void offset_reader::consume(const fetch_window& window, const fetched_window& go
   if (finds_new_leader(got)) return;
   if (got.error != protocol::error_code::none || got.data == nullptr) throw unavailable(got);
   if (got.end <= window.from) {
-    // A new leader's high watermark can be below acknowledged records. Unlike Fetch, ListOffsets fails meanwhile.
-    const auto end =
-        list_record_offsets(client_, topic(), {wanted_.partition}, latest_offset, !wanted_.allows_uncommitted).front();
+    const auto end = confirm_log_end(client_, topic(), wanted_.partition, window.from, !wanted_.allows_uncommitted);
     if (end.error != protocol::error_code::none) throw unavailable(end);
-    if (window.from < end.at) throw unavailable(got);
     pass_before(got.data->high_watermark, "the record is in or after an open transaction");
     return pass_before(offset{INT64_MAX});
   }

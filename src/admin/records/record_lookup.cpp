@@ -27,7 +27,10 @@ fetched_windows fetch_record_batch(net::client& client, const record_address& ad
       throw unreadable_record(address, oversized_batch_reason(window.bytes));
     auto fetched = fetch_windows(client, topic, {window}, false);
     memory.shrink(record_memory::fetching, static_cast<std::size_t>(window.bytes));
-    const auto& got = fetched.windows.front();
+    auto& got = fetched.windows.front();
+    const bool is_empty = got.error == code::none && !got.is_throttled && got.end <= address.at;
+    if (is_empty && (got.data == nullptr || got.data->high_watermark <= address.at))
+      static_cast<partition_outcome&>(got) = confirm_log_end(client, topic, address.partition, address.at, false);
     if (got.error == code::topic_authorization_failed) throw refused("topic '" + address.topic + "'", got.error);
     if (got.error == code::offset_out_of_range || got.first > address.at) return fetched;
     if (got.error == code::none && !got.is_truncated && !got.is_throttled) return fetched;

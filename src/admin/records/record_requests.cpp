@@ -1,6 +1,7 @@
 #include "record_requests.hpp"
 
 #include "common/offset_lookup.hpp"
+#include "jackdaw/admin/offsets.hpp"
 #include "jackdaw/protocol/batch_filter.hpp"
 
 namespace jackdaw::admin {
@@ -97,6 +98,13 @@ std::vector<listed_offset> list_record_offsets(net::client& client, const net::t
     out.push_back(
         {{lookup.code, lookup.leader, lookup.transport_error ? lookup.transport_error->detail : ""}, lookup.at});
   return out;
+}
+
+partition_outcome confirm_log_end(net::client& client, const net::topic_metadata& topic, partition_id partition,
+                                  offset at, bool is_read_committed) {
+  const auto end = list_record_offsets(client, topic, {partition}, latest_offset, is_read_committed).front();
+  const bool has_grown = end.error == protocol::error_code::none && at < end.at;
+  return {has_grown ? protocol::error_code::offset_not_available : end.error, end.leader, end.cause};
 }
 
 fetched_windows fetch_windows(net::client& client, const net::topic_metadata& topic,

@@ -26,6 +26,11 @@ std::vector<listed_offset> list_record_offsets(net::client& client, const net::t
                                                const std::vector<partition_id>& partitions, std::int64_t timestamp,
                                                bool is_read_committed);
 
+// An empty Fetch does not prove that the log ends at or before `at`: a new leader's high watermark can be below
+// acknowledged records. Returns an error unless ListOffsets, which fails meanwhile, confirms it.
+partition_outcome confirm_log_end(net::client& client, const net::topic_metadata& topic, partition_id partition,
+                                  offset at, bool is_read_committed);
+
 struct fetch_window {
   partition_id partition;
   offset from;

@@ -251,6 +251,17 @@ TEST(offset_reader, does_not_report_records_as_missing_while_the_high_watermark_
   EXPECT_EQ(missing, wanted);
 }
 
+TEST(record_lookup, does_not_report_a_record_as_missing_while_the_high_watermark_is_stale) {
+  scanned_topic topic(1, record_order::oldest_first, 3);
+  record_memory memory([](std::size_t) {}, topic.capacity);
+  const auto failure_at = [&](offset at) {
+    return attempt([&] { with_record(topic.client, {"t", partition_id{0}, at}, memory, {}); }).error().status;
+  };
+  EXPECT_EQ(failure_at(offset{3}), failure_kind::not_found);
+  topic.logs[0].has_stale_high_watermark = true;
+  EXPECT_EQ(failure_at(offset{2}), failure_kind::unreachable);
+}
+
 TEST(record_writes, reports_an_unknown_outcome_without_retrying) {
   scanned_topic topic(1);
   record_memory memory([](std::size_t) {}, topic.capacity);
