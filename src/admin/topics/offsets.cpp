@@ -16,7 +16,8 @@ constexpr int tries_max = 20;
 
 struct pending_lookups {
   partitions_by_topic partitions;
-  topic_failures disconnected;  // the topics with a leader that closed the connection
+  topic_failures disconnected{};  // the topics with a leader that closed the connection
+  topic_failures causes{};        // for each topic in `partitions`
 };
 
 void record_or_throw(topic_failures* failed, const std::string& topic, const failure& cause) {
@@ -30,9 +31,11 @@ pending_lookups ask_leaders(net::client& client, const partitions_by_topic& part
   std::vector<offset_lookup> lookups;
   for (const auto& [topic, ids] : partitions) {
     for (const partition_id p : ids) {
-      if (client.metadata().partition(topic, p) == nullptr)
+      if (client.metadata().partition(topic, p) == nullptr) {
         record_or_throw(failed, topic, usage("topic '" + topic + "' has no partition " + std::to_string(p.value())));
-      lookups.push_back({topic, p});
+      } else {
+        lookups.push_back({topic, p});
+      }
     }
   }
   look_up_offsets(client, lookups, timestamp, is_read_committed);
@@ -45,21 +48,24 @@ pending_lookups ask_leaders(net::client& client, const partitions_by_topic& part
         again.disconnected.try_emplace(topic, *cause);
       } else {
         record_or_throw(failed, topic, failure(*cause));
+        continue;
       }
     }
     if (lookup.code == error_code::none) {
       found[topic][lookup.partition] = lookup.at;
-    } else if (is_retriable(lookup.code)) {
-      again.partitions[topic].push_back(lookup.partition);
-    } else {
-      const auto partition = "topic '" + topic + "' partition " + std::to_string(lookup.partition.value());
-      record_or_throw(failed, topic, refused(partition, lookup.code));
+      continue;
     }
-  }
-  if (failed != nullptr) {
-    for (const auto& [topic, cause] : *failed) {
-      again.partitions.erase(topic);
-      again.disconnected.erase(topic);
+    const auto partition = "topic '" + topic + "' partition " + std::to_string(lookup.partition.value());
+    if (is_retriable(lookup.code)) {
+      again.partitions[topic].push_back(lookup.partition);
+      again.causes.try_emplace(
+          topic,
+          lookup.code != error_code::offset_not_available
+              ? no_leader(topic, lookup.partition)
+              : failure(failure_kind::failed, partition + " has a new leader that is waiting for its in-sync replicas",
+                        "see: jackdaw cluster explain"));
+    } else {
+      record_or_throw(failed, topic, refused(partition, lookup.code));
     }
   }
   return again;
@@ -70,7 +76,7 @@ offsets_by_topic list_offsets_with_retries(net::client& client, const partitions
                                            std::int64_t timestamp, bool is_read_committed,
                                            topic_failures* failed = nullptr) {
   offsets_by_topic found;
-  pending_lookups left{partitions, {}};
+  pending_lookups left{partitions};
   const auto until = clock::now() + succession_time;
   for (int tries = 0; !left.partitions.empty();) {
     left = ask_leaders(client, left.partitions, timestamp, is_read_committed, found, failed);
@@ -85,7 +91,7 @@ offsets_by_topic list_offsets_with_retries(net::client& client, const partitions
     break;
   }
   for (const auto& [topic, cause] : left.disconnected) record_or_throw(failed, topic, cause);
-  for (const auto& [topic, ids] : left.partitions) record_or_throw(failed, topic, no_leader(topic, ids.front()));
+  for (const auto& [topic, cause] : left.causes) record_or_throw(failed, topic, cause);
   return found;
 }
 
