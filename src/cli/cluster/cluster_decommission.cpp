@@ -72,7 +72,7 @@ void warn_of_small_quorum(const context& ctx, const observed_cluster& cluster, c
     if (node.is_voter) voters.push_back(id);
   }
   if (std::erase_if(voters, [&](broker_id id) { return contains(goal.nodes, id); }) != 0 && voters.size() < 3)
-    ctx.note("warning: only " + counted(voters.size(), "voter") +
+    ctx.warn("warning: only " + counted(voters.size(), "voter") +
              " will remain, so the quorum will tolerate no failure");
 }
 
@@ -88,10 +88,11 @@ void cancel_decommission(context& ctx, decommission_goal goal, const decommissio
   for (const broker_id id : goal.nodes) {
     const auto changed = attempt([&] { set_cordon(ctx.client(), id, false); });
     if (!changed && cluster.nodes.at(id).is_live) throw failure(changed.error());
-    ctx.note(format_nodes("broker", {id}) +
-             (changed ? " uncordoned" : " is down and could not be uncordoned; repeat this command when it is up"));
+    const auto broker = format_nodes("broker", {id});
+    changed ? ctx.note(broker + " uncordoned")
+            : ctx.warn(broker + " is down and could not be uncordoned; repeat this command when it is up");
     if (!cluster.nodes.at(id).is_live)
-      ctx.note("warning: a decommission command that is still running restarts the reassignments; interrupt it");
+      ctx.warn("warning: a decommission command that is still running restarts the reassignments; interrupt it");
   }
   std::vector<partition_move> reverted;
   for (const auto& m : list_moves(client)) {

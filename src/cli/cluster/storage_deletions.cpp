@@ -120,7 +120,7 @@ void request_purge(context& ctx, const storage_deletions_options& o) {
   if (topics.empty()) return;
   for (const auto& [id, topic] : topics) {
     if (!topic.may_have_lost_records) continue;
-    ctx.note(fmt::format("warning: the objects of topic {} may be the only copy of records that its log has lost",
+    ctx.warn(fmt::format("warning: the objects of topic {} may be the only copy of records that its log has lost",
                          topic.name.empty() ? to_string(id) : topic.name));
   }
   if (!o.yes) {

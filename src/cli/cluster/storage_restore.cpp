@@ -42,7 +42,7 @@ void run_survey_jobs(std::size_t count, const std::function<void(std::size_t)>& 
 std::vector<cell> describe_root(context& ctx, tier::object_store& bucket, const std::string& root) {
   const auto snapshot = restore::load_snapshot(bucket, root);
   if (!snapshot) {
-    ctx.note(snapshot.error().detail);
+    ctx.warn(snapshot.error().detail);
     return {root, cell(), cell(), cell(), cell()};
   }
   const auto& image = *snapshot->image;

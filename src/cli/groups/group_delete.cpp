@@ -36,17 +36,15 @@ void remove(context& ctx, const delete_groups_options& o) {
   auto& client = ctx.client();
   coordinators directory(client);
   directory.find(o.names);
-  std::optional<failure> failed;
+  std::vector<failure> errors;
   for (const auto& name : o.names) {
     const auto done = attempt([&] {
       selection.empty() ? delete_whole(ctx, directory, name, o.if_exists)
                         : delete_offsets(ctx, directory, name, selection);
     });
-    if (done) continue;
-    if (failed) ctx.note(failed->text);
-    failed = done.error();
+    if (!done) errors.push_back(done.error());
   }
-  if (failed) throw *failed;
+  context::report_failures(std::move(errors));
 }
 
 }  // namespace

@@ -44,7 +44,7 @@ void list_stuck_partitions(context& ctx, const stuck_group_query& query) {
 void print_stuck_finding(context& ctx, const stuck_group_query& query) {
   omissions omitted;
   const auto found = attempt([&] { return require_stuck_check(*ctx.advisory_client(), query, omitted); });
-  if (!found) return ctx.note("stuck partitions were not checked: " + found.error().text);
+  if (!found) return ctx.warn("stuck partitions were not checked: " + found.error().text);
   warn_of_incomplete_lag(omitted);
   for (const auto& group : *found) context::print(stuck_group_finding(group).paragraph() + '\n');
 }

@@ -72,7 +72,7 @@ moved_offsets partitions_to_move(context& ctx, const reset_options& o, const res
   if (target.to == reset_target::kind::checkpoint) {
     auto found = moves_to_checkpoint(ctx.client(), o.name, target.value, committed, selection);
     ctx.note("offsets of the checkpoint of " + format_time(found.checkpoint_ms));
-    for (const auto& text : found.warnings) ctx.note("Skipped: " + text);
+    for (const auto& text : found.warnings) ctx.warn("Skipped: " + text);
     return std::move(found.moves);
   }
   if (o.from_file.empty()) return partitions_to_reset(ctx.client(), committed, selection);

@@ -76,13 +76,19 @@ void context::print(const table& rows) const {
 }
 
 void context::note(std::string_view text) const {
-  if (!is_json()) std::fprintf(stderr, "%.*s\n", static_cast<int>(text.size()), text.data());
+  if (!is_json()) warn(text);
+}
+
+void context::warn(std::string_view text) const {
+  std::fprintf(stderr, "%.*s\n", static_cast<int>(text.size()), text.data());
 }
 
 void context::report_failures(std::vector<failure> failures) {
   if (failures.empty()) return;
-  // The last one sets the exit status, and a script must not take a failed lookup for a missing name.
-  std::ranges::stable_partition(failures, [](const failure& f) { return f.status == failure_kind::not_found; });
+  // The last one sets the exit status, and scripts often ignore a name that is missing or already exists.
+  std::ranges::stable_partition(failures, [](const failure& f) {
+    return f.status == failure_kind::not_found || f.status == failure_kind::already_exists;
+  });
   for (std::size_t i = 0; i + 1 < failures.size(); ++i) std::fprintf(stderr, "jackdaw: %s\n", failures[i].text.c_str());
   throw failure(failures.back());
 }

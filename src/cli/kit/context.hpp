@@ -46,6 +46,8 @@ class context {
   static void print(std::string_view text);
   // A line for people, on standard error; nothing with -o json.
   void note(std::string_view text) const;
+  // The same, also with -o json: for an incomplete result or a risk that the output does not show.
+  void warn(std::string_view text) const;
   // For a command that continues after failures. Throws one, and prints the others on standard error.
   static void report_failures(std::vector<failure> failures);
 

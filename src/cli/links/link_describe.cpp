@@ -20,7 +20,7 @@ std::string link_state(const link_description& one) { return one.is_paused ? "pa
 
 void note_unreachable_brokers(const context& ctx, const link_listing& listing) {
   if (listing.unreachable_brokers.empty()) return;
-  ctx.note("The lag is incomplete, because these brokers did not respond: " +
+  ctx.warn("The lag is incomplete, because these brokers did not respond: " +
            to_text(numbers(listing.unreachable_brokers)));
 }
 

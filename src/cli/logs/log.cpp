@@ -92,7 +92,7 @@ bool is_named_like_partition(const fs::path& directory) {
 void dump(context& ctx, const dump_options& o) {
   if (o.includes_uncommitted && !o.exports) throw usage("--uncommitted requires --export");
   transaction_outcomes outcomes;
-  std::optional<failure> failed;
+  std::vector<failure> errors;
   for (const auto& given : o.paths) {
     const auto files = files_of(given);
     if (files.empty()) {
@@ -109,12 +109,12 @@ void dump(context& ctx, const dump_options& o) {
       if (o.prints_text(ctx)) context::print(path + "\n");
       const auto done = attempt([&] { o.exports ? export_segment(ctx, path, o, outcomes) : function(ctx, path, o); });
       if (!done) {
-        failed = done.error();
-        if (o.prints_text(ctx)) context::print("DAMAGED: " + failed->text + "\n");
+        errors.push_back(done.error());
+        if (o.prints_text(ctx)) context::print("DAMAGED: " + done.error().text + "\n");
       }
     }
   }
-  if (failed) throw *failed;
+  context::report_failures(std::move(errors));
 }
 
 }  // namespace

@@ -52,10 +52,10 @@ void note_export_omissions(const context& ctx, const manifest& scope, const clus
     if (is_reserved_subject(name)) reserved.push_back("  subject " + name);
   }
   if (!reserved.empty())
-    ctx.note("Not exported, because Kafka Streams, Connect or a schema registry uses such names:\n" +
+    ctx.warn("Not exported, because Kafka Streams, Connect or a schema registry uses such names:\n" +
              manifest_message_lines(reserved));
   if (scope.has(manifest_section::topics) || scope.has(manifest_section::schemas))
-    ctx.note("The export has only the topics and subjects on which you have the DESCRIBE permission.");
+    ctx.warn("The export has only the topics and subjects on which you have the DESCRIBE permission.");
 }
 
 void export_manifest(context& ctx, const manifest_export_options& o) {

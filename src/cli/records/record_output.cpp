@@ -141,7 +141,7 @@ void record_output::keep_alive_if_due() {
   const auto limit = options_.max_poll_interval.value_or(options_.member.rebalance_timeout);
   is_poll_expired_ = now - last_progress_ >= limit && !options_.is_stopped();
   if (!is_poll_expired_) return keep_alive_();
-  ctx_.note(
+  ctx_.warn(
       fmt::format("poll timeout expired: standard output is blocked (max.poll.interval.ms={}). Heartbeats "
                   "are suspended, so uncommitted records may be delivered again",
                   limit.count()));

@@ -290,7 +290,7 @@ class share_reader {
     ++records_;
     if (added) return share_.verdict;
     if (share_.rejects_failed) {
-      ctx_.note("rejected: " + added.error().text);
+      ctx_.warn("rejected: " + added.error().text);
       return acknowledgement::reject;
     }
     unwritten_ = added.error();
@@ -314,7 +314,7 @@ class share_reader {
       }
     }
     if (code != error_code::none && !request.topics.empty())
-      ctx_.note("acknowledgment failed, so some records will be redelivered: " + refused(group_name(), code).text);
+      ctx_.warn("acknowledgment failed, so some records will be redelivered: " + refused(group_name(), code).text);
     return has_session;
   }
 

@@ -40,7 +40,7 @@ offset start_of_partition(const context& ctx, const reading_options& options, co
   const bool resumes = is_there || (at != was.end() && at->second < log.begin && options.resumes_at_log_start);
   const offset from = std::clamp(resumes ? at->second : log.requested_start, log.begin, std::max(log.begin, log.end));
   if (at != was.end() && !is_there) {
-    ctx.note(name + " has no offset " + std::to_string(at->second.value()) +
+    ctx.warn(name + " has no offset " + std::to_string(at->second.value()) +
              (options.member.group.empty() ? "" : " (the group's position is out of range)") +
              "; resetting to offset " + std::to_string(from.value()));
   }
@@ -182,7 +182,7 @@ class topic_reader {
       if (auto stepped = step_group(); !stepped && left) left = stepped;
       if (group_->is_over()) return left;
     }
-    ctx_.note("the coordinator of " + group_named(options_.member.group) +
+    ctx_.warn("the coordinator of " + group_named(options_.member.group) +
               " did not respond while the consumer was closing");
     return left;
   }

@@ -181,7 +181,7 @@ resumable_plan make_plan(context& ctx, const plan_options& o) {
   auto selection = parse_selection(o.topics);
   auto& client = ctx.client();
   if (!o.remove.empty() && selection.empty() && may_hide_topics(client, broker_ids(o.remove.begin(), o.remove.end())))
-    ctx.note("warning: replicas may remain on the brokers, because you lack DESCRIBE permission on some topics");
+    ctx.warn("warning: replicas may remain on the brokers, because you lack DESCRIBE permission on some topics");
   auto out = o.file.empty() ? plan_for_goal(client, selection, o) : read_plan(client, o);
   add_throttle_warnings(ctx, out, rate);
   return out;

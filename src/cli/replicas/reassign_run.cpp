@@ -106,10 +106,9 @@ void add_reassign_cancel(command noun, context& ctx) {
 }
 
 void start_moves(context& ctx, const std::vector<partition_move>& moves) {
-  const auto refusals = ask_for_moves(ctx.client(), moves, true);
-  if (refusals.empty()) return;
-  for (std::size_t i = 0; i + 1 < refusals.size(); ++i) ctx.note(refusals[i].why.text);
-  throw refusals.back().why;
+  std::vector<failure> errors;
+  for (const auto& rejected : ask_for_moves(ctx.client(), moves, true)) errors.push_back(rejected.why);
+  context::report_failures(std::move(errors));
 }
 
 std::uint64_t parse_throttle(const std::string& text) {

@@ -105,7 +105,7 @@ class stage_runner {
           find_space_problem(disks, placed, std::max(stage_disk_limit_percent, options_.disk_limit_percent));
       if (!problem) {
         for (const auto& warning : disks.warnings) {
-          if (std::ranges::count(plan_.warnings, warning) == 0) ctx_.note("warning: " + warning);
+          if (std::ranges::count(plan_.warnings, warning) == 0) ctx_.warn("warning: " + warning);
         }
         moves = std::move(placed);
         return;
@@ -126,7 +126,7 @@ class stage_runner {
       }
     }
     if (brokers.empty() || options_.bytes_per_second == 0) return;
-    if (!waits) return ctx_.note("warning: with --no-wait, moves between log directories are not throttled");
+    if (!waits) return ctx_.warn("warning: with --no-wait, moves between log directories are not throttled");
     for (const auto& [id, values] :
          read_broker_configs(client_, brokers, {"replica.alter.log.dirs.io.max.bytes.per.second"})) {
       if (!values) throw failure(values.error());

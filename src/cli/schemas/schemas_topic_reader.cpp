@@ -42,7 +42,7 @@ admin::schemas_topic_replay read_schemas_topic(context& ctx, const std::string& 
                   "topic " + topic + " contains no schemas; specify the kafkastore.topic of the source registry"};
   }
   if (skipped > 0) {
-    ctx.note("skipped " + counted(skipped, "record") + " with an unknown key type, starting at offset " +
+    ctx.warn("skipped " + counted(skipped, "record") + " with an unknown key type, starting at offset " +
              std::to_string(first_skipped.value()));
   }
   return replay;

@@ -106,7 +106,7 @@ void warn_of_stars(const context& ctx, const resource_options& o) {
     const std::string way_out =
         star == 0 ? "to match all names, use " + option + "'*' without --prefix"
                   : "to match a prefix, use " + option + word_for_shell(r.name.substr(0, star)) + " --prefix";
-    ctx.note("warning: " + option + word_for_shell(r.name) +
+    ctx.warn("warning: " + option + word_for_shell(r.name) +
              (is_topic ? " matches nothing" : " matches only that literal name") + ": * is not a wildcard here; " +
              way_out);
   }
@@ -118,9 +118,9 @@ void add(context& ctx, const change_options& o) {
   for (const auto& entry : entries) check_acl_names(entry.principal, entry.name);
   warn_of_stars(ctx, o.of);
   create_acls(ctx.client(), entries);
-  if (o.user == "Group:*") ctx.note("warning: Group:* matches only a group named *; for all users, use '*'");
+  if (o.user == "Group:*") ctx.warn("warning: Group:* matches only a group named *; for all users, use '*'");
   if (o.user.starts_with(security::group_prefix)) {
-    if (const auto warning = check_groups_claim(ctx.client())) ctx.note("warning: " + *warning);
+    if (const auto warning = check_groups_claim(ctx.client())) ctx.warn("warning: " + *warning);
   }
   if (!ctx.is_json()) ctx.note("added:");
   print_acls(ctx, entries);

@@ -97,7 +97,7 @@ void explain(context& ctx, const explain_options& o) {
   const auto rules = fetch_access_rules(ctx.client());
   const auto groups = groups_named(o.groups);
   if (!groups.empty()) {
-    if (const auto warning = check_groups_claim(ctx.client())) ctx.note("warning: " + *warning);
+    if (const auto warning = check_groups_claim(ctx.client())) ctx.warn("warning: " + *warning);
   }
   tell_rights(ctx, o,
               explain_access(ctx.client(), rules, {principal_named(o.user), o.host, groups}, o.operation,

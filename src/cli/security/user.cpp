@@ -119,8 +119,8 @@ void remove_credentials(context& ctx, const remove_user_options& o) {
   // Kafka and release 0.5.0 keep the tokens of a removed user.
   const auto revoked = attempt([&] { return revoke_tokens(ctx.client(), o.name); });
   if (!revoked && o.revokes_tokens) throw revoked.error();
-  ctx.note(revoked ? "delegation tokens of user '" + o.name + "' revoked"
-                   : "cannot confirm that the user's delegation tokens are revoked; see: jackdaw token list");
+  revoked ? ctx.note("delegation tokens of user '" + o.name + "' revoked")
+          : ctx.warn("cannot confirm that the user's delegation tokens are revoked; see: jackdaw token list");
 }
 
 // Certificates, Kerberos, OAuth and delegation tokens map to a principal that only the broker knows.

@@ -32,13 +32,13 @@ struct create_options {
 };
 
 void report_created(context& ctx, const create_options& o, const protocol::create_topics_response& response) {
-  std::optional<failure> failed;
+  std::vector<failure> errors;
   table rows({{"topic"}, {"id"}, {"partitions"}, {"replicas"}});
   for (const auto& t : response.topics) {
     if (t.error_code == error_code::topic_already_exists && o.if_not_exists) {
       ctx.note(topic_named(t.name) + " already exists");
     } else if (t.error_code != error_code::none) {
-      failed = refused(topic_named(t.name), t.error_code, t.error_message);
+      errors.push_back(refused(topic_named(t.name), t.error_code, t.error_message));
     } else {
       ctx.note(topic_named(t.name) + (o.validate_only ? " can be created (dry run)" : " created") + ", partitions " +
                std::to_string(t.num_partitions) + ", replication factor " + std::to_string(t.replication_factor));
@@ -47,7 +47,7 @@ void report_created(context& ctx, const create_options& o, const protocol::creat
     }
   }
   if (ctx.is_json()) ctx.print(rows);
-  if (failed) throw *failed;
+  context::report_failures(std::move(errors));
 }
 
 void create(context& ctx, const create_options& o) {
@@ -119,7 +119,7 @@ void remove(context& ctx, const delete_topics_options& o) {
   static_cast<void>(attempt([&] { warn_of_mirror_offsets(ctx.client(), o.names); }));
   if (is_interactive() && !o.yes) confirm_deletion(*ctx.advisory_client(), o.names);
   const auto answered = delete_topics(ctx.client(), o.names);
-  std::optional<failure> failed;
+  std::vector<failure> errors;
   for (const auto& t : answered.body.responses) {
     const std::string_view name = t.name.value_or("");
     if (t.error_code == error_code::none) {
@@ -127,10 +127,10 @@ void remove(context& ctx, const delete_topics_options& o) {
     } else if (t.error_code == error_code::unknown_topic_or_partition && o.if_exists) {
       ctx.note(topic_named(name) + " does not exist");
     } else {
-      failed = refused(topic_named(name), t.error_code, t.error_message);
+      errors.push_back(refused(topic_named(name), t.error_code, t.error_message));
     }
   }
-  if (failed) throw *failed;
+  context::report_failures(std::move(errors));
 }
 
 struct partitions_options {

@@ -82,7 +82,7 @@ void add_tier_sizes(context& ctx, described_topics& topics) {
   if (leaders.empty()) return;
   for (const auto& [broker, directories] : read_directories(ctx.client(), leaders, partitions)) {
     if (!directories) {
-      ctx.note("sizes are unavailable: " + directories.error().text);
+      ctx.warn("sizes are unavailable: " + directories.error().text);
       continue;
     }
     for (const auto& directory : *directories) {

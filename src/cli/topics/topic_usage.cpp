@@ -14,7 +14,7 @@ struct topic_clients_options {
 
 void note_usage_omissions(context& ctx, const omissions& all) {
   for (const auto& omitted : all)
-    ctx.note("no usage report from broker " + std::to_string(omitted.node.value()) + ": " + omitted.reason);
+    ctx.warn("no usage report from broker " + std::to_string(omitted.node.value()) + ": " + omitted.reason);
 }
 
 std::string topic_role_of(const client_usage& client) {
@@ -25,7 +25,7 @@ void list_topic_clients(context& ctx, const topic_clients_options& o) {
   find_topic(ctx.client(), o.name);
   const auto report = read_clients(ctx.client(), {o.name});
   note_usage_omissions(ctx, report.omitted);
-  if (const auto warning = usage_accuracy_warning(report)) ctx.note(*warning);
+  if (const auto warning = usage_accuracy_warning(report)) ctx.warn(*warning);
   auto fields = client_usage_fields();
   std::ranges::find(fields, "topic", &listed_field<client_usage>::key)->title.clear();
   fields.insert(fields.begin(), {"role", "", topic_role_of});

@@ -60,7 +60,7 @@ void find_hanging(context& ctx, const hanging_options& o) {
   std::erase_if(open, [limit](const auto& t) { return t.last_write_ms > limit; });
   auto left = hanging(client, open);
   table rows({{"partition"}, {"start_offset"}, {"producer_id"}, {"producer_epoch"}, {"last_write"}});
-  if (left.unverified != 0) ctx.note(left.warning());
+  if (left.unverified != 0) ctx.warn(left.warning());
   for (const auto& t : left.found) {
     rows.add({partition_name(t), t.start.value(), t.producer.value(), std::int64_t{t.producer_epoch},
               format_time(t.last_write_ms)});
@@ -136,7 +136,7 @@ void abort_in(context& ctx, net::client& client, const std::vector<std::string>&
   const auto left = hanging(client, open);
   for (const auto& t : left.found) write_abort_marker(client, t);
   if (const auto tracked = open.size() - left.found.size() - left.unverified; tracked != 0) {
-    ctx.note("skipped " + counted(tracked, "transaction") +
+    ctx.warn("skipped " + counted(tracked, "transaction") +
              " still tracked by a coordinator; abort by transactional ID instead; see: jackdaw txn explain");
   }
   ctx.note(counted(left.found.size(), "hanging transaction") + " aborted");

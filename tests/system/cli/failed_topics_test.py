@@ -64,6 +64,19 @@ class FailedTopics(unittest.TestCase):
         done = self.run_command('jackdaw -o json group describe one two', status=4)
         self.assertEqual(re.findall(r"group '(\w+)'", done.stderr), ['one', 'two'])
 
+    def test_topic_create_reports_every_failure(self):
+        done = self.run_command('jackdaw -o json topic create bad/name first --replicas 1', status=1)
+        self.assertEqual(re.findall(r"^jackdaw: topic '(\S+)':", done.stderr, re.M), ['first', 'bad/name'])
+
+    def test_delete_reports_every_failure(self):
+        for noun in 'topic', 'group':
+            done = self.run_command(f'jackdaw -o json {noun} delete one two', status=4)
+            self.assertEqual(re.findall(rf"^jackdaw: {noun} '(\w+)'", done.stderr, re.M), ['one', 'two'])
+
+    def test_json_output_warns_of_an_incomplete_result(self):
+        done = self.run_command('jackdaw -o json topic clients unreachable', status=0)
+        self.assertIn('no usage report from broker 3', done.stderr)
+
     def test_get_offsets_prints_the_working_partitions_of_a_topic(self):
         done = self.run_command('kafka-get-offsets --topic wide', status=1)
         self.assertEqual(done.stdout.split(), ['wide:0:0'])
@@ -81,7 +94,7 @@ class FailedTopics(unittest.TestCase):
 
     def test_kafka_configs_reports_a_denied_topic(self):
         done = self.run_command('kafka-configs --describe --entity-type topics', status=1)
-        self.assertEqual(re.findall(r'configs for topic (\S+)', done.stdout), sorted({*LEADERS, 'wide'} - {'hidden'}))
+        self.assertEqual(re.findall(r'configs for topic ([a-z]+)', done.stdout), sorted({*LEADERS, 'wide'} - {'hidden'}))
 
 
 if __name__ == '__main__':
