@@ -86,6 +86,7 @@ void peer_link::use_address(const broker::peer_address& to) {
   if (is_same_place && connection_ != nullptr) return;
   close("the node's address changed");
   addresses_.clear();
+  if (!is_same_place) working_address_.reset();
   presence_ = presence::unknown;
   failures_ = short_lives_ = 0;
   failure_backoff_.reset();

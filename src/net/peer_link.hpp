@@ -5,9 +5,11 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "connect_failures.hpp"
 #include "jackdaw/base/backoff.hpp"
 #include "jackdaw/base/timer_queue.hpp"
 #include "jackdaw/broker/environment.hpp"
@@ -110,7 +112,9 @@ class peer_link final : outbound_connection::user {
   bool was_refused_ = false;                         // changes with each attempt that reached the node in vain
   std::unique_ptr<outbound_connection> connection_;  // while connecting and up
   request_queue requests_;
-  std::vector<ip_address> addresses_;  // of to_.host, the one that worked last first
+  std::vector<ip_address> addresses_;          // of to_.host, the one that worked last first
+  std::optional<ip_address> working_address_;  // of the last connection
+  connect_failures attempt_failures_;
   std::size_t next_address_ = 0;
   std::uint64_t attempt_ = 0;    // a look-up that was for an earlier one is late
   bool was_rejected_ = false;    // in this attempt

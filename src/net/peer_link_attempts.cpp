@@ -44,6 +44,7 @@ void peer_link::begin_attempt() {
   table_.timers().cancel(timer_);
   stage_ = stage::looking_up;
   is_known_dead_ = true;
+  attempt_failures_ = {};
   table_.names().find(to_.host, table_.now(), [this, attempt = ++attempt_](const auto& found) {
     if (attempt == attempt_ && stage_ == stage::looking_up) addresses_found(found);
   });
@@ -85,12 +86,16 @@ void peer_link::connect_failed(int error, const std::string& why) {
   const bool is_wrong_peer = error == wrong_peer_error;
   if (is_quorum() || error == EACCES || is_wrong_peer)
     status_log_.add_refusal(is_wrong_peer ? EACCES : error, why, false, table_.now());
-  is_known_dead_ = is_known_dead_ && means_dead(error);
-  was_rejected_ = was_rejected_ || (!means_dead(error) && !is_wrong_peer);
+  if (attempt_failures_.add(error, why, addresses_[next_address_ - 1] == working_address_)) {
+    is_known_dead_ = is_known_dead_ && means_dead(error);
+    was_rejected_ = was_rejected_ || (!means_dead(error) && !is_wrong_peer);
+  }
   drop_connection();
   stage_ = stage::connecting;
   if (next_address_ < addresses_.size()) return connect_to_next();
-  attempt_failed(why, error == ECONNREFUSED || error == ECONNRESET);
+  const auto failures = std::exchange(attempt_failures_, {});
+  is_known_dead_ = is_known_dead_ && failures.has_evidence();
+  attempt_failed(failures.why(), failures.is_refused());
 }
 
 void peer_link::attempt_failed(const std::string& why, bool is_refused) {
@@ -149,6 +154,7 @@ void peer_link::on_connected() {
   failure_backoff_.reset();
   was_rejected_ = false;
   std::swap(addresses_.front(), addresses_[next_address_ - 1]);
+  working_address_ = addresses_.front();
   tell_up();
   watchdog_.on_connected(table_.now(), connection_->received_bytes(), round_trip_);
   schedule_check();
@@ -179,6 +185,7 @@ void peer_link::on_end(int error, const std::string& why) {
   // Where it just was: whether its name still leads there can wait.
   stage_ = stage::connecting;
   is_known_dead_ = true;
+  attempt_failures_ = {};
   addresses_.resize(1);
   next_address_ = 0;
   connect_to_next();

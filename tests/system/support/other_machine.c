@@ -2,6 +2,7 @@
 //   OTHER_PROC     a directory whose files cgroup and mountinfo stand for those of /proc/self
 //   OTHER_THREADS  the most threads that the process may have
 //   OTHER_HOSTS    set: each address of a name is found twice, as with two lines in /etc/hosts
+//   OTHER_ADDRESS  an address that localhost also has
 // The lookup of a name that contains ".blocked" never returns, and reaches no name server.
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -35,8 +36,9 @@ int pthread_create(pthread_t* thread, const pthread_attr_t* attributes, void* (*
 int getaddrinfo(const char* name, const char* service, const struct addrinfo* hints, struct addrinfo** found) {
   while (name && strstr(name, ".blocked")) sleep(1);
   const int problem = REAL(getaddrinfo)(name, service, hints, found);
-  if (problem || !getenv("OTHER_HOSTS")) return problem;
+  const char* other = name && !strcmp(name, "localhost") ? getenv("OTHER_ADDRESS") : NULL;
+  if (problem || (!other && !getenv("OTHER_HOSTS"))) return problem;
   struct addrinfo* last = *found;
   while (last->ai_next) last = last->ai_next;
-  return REAL(getaddrinfo)(name, service, hints, &last->ai_next);
+  return REAL(getaddrinfo)(other ? other : name, service, hints, &last->ai_next);
 }

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "connect_failures.hpp"
 #include "peer_support.hpp"
 
 namespace jackdaw::net {
@@ -121,6 +122,25 @@ TEST(peer_presence, a_pause_of_this_process_does_not_make_others_dead) {
   EXPECT_EQ(shard.peers(), std::vector<std::string>{"up 2"});
   // From then on it has as much time as before.
   EXPECT_TRUE(shard.wait_for_peers({"up 2", "silent 2"}));
+}
+
+TEST(connect_failures, ignores_an_unusable_address_unless_it_has_worked) {
+  connect_failures failures;
+  EXPECT_FALSE(failures.add(EADDRNOTAVAIL, "no IPv6", false));
+  EXPECT_FALSE(failures.has_evidence());
+  EXPECT_TRUE(failures.add(ECONNREFUSED, "refused", false));
+  EXPECT_FALSE(failures.add(EAFNOSUPPORT, "no IPv6", false));
+  EXPECT_TRUE(failures.is_refused());
+  EXPECT_TRUE(failures.add(EADDRNOTAVAIL, "no free port", true));
+  EXPECT_FALSE(failures.is_refused());
+}
+
+TEST(connect_failures, a_refusal_at_another_address_does_not_override_a_timeout) {
+  connect_failures failures;
+  failures.add(ETIMEDOUT, "timed out", true);
+  failures.add(ECONNREFUSED, "refused", false);
+  EXPECT_FALSE(failures.is_refused());
+  EXPECT_EQ(failures.why(), "timed out");
 }
 
 // What a knock there finds out.
