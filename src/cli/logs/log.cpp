@@ -98,7 +98,7 @@ void dump(context& ctx, const dump_options& o) {
     if (files.empty()) {
       const char* const why =
           is_named_like_partition(given) ? ": the partition has no records yet" : "; specify a partition directory";
-      throw failure{exit_status::not_found, given + " contains no .log files" + why};
+      errors.emplace_back(exit_status::not_found, given + " contains no .log files" + why);
     }
     for (const auto& path : files) {
       const dump_function function = function_for(path);
