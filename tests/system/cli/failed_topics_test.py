@@ -7,7 +7,7 @@ import subprocess
 import unittest
 
 from support import api
-from support.broker import BIN
+from support.broker import BIN, Broker
 from support.three_nodes import Jackdaws
 
 SETTINGS = ('authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'allow.everyone.if.no.acl.found=true')
@@ -61,17 +61,10 @@ class FailedTopics(unittest.TestCase):
     def test_json_output_reports_every_failure(self):
         done = self.run_command('jackdaw -o json topic describe hidden missing working', status=1)
         self.assertEqual(re.findall(r"topic '(\w+)'", done.stderr), ['missing', 'hidden'])
-        done = self.run_command('jackdaw -o json group describe one two', status=4)
-        self.assertEqual(re.findall(r"group '(\w+)'", done.stderr), ['one', 'two'])
 
     def test_topic_create_reports_every_failure(self):
         done = self.run_command('jackdaw -o json topic create bad/name first --replicas 1', status=1)
         self.assertEqual(re.findall(r"^jackdaw: topic '(\S+)':", done.stderr, re.M), ['first', 'bad/name'])
-
-    def test_delete_reports_every_failure(self):
-        for noun in 'topic', 'group':
-            done = self.run_command(f'jackdaw -o json {noun} delete one two', status=4)
-            self.assertEqual(re.findall(rf"^jackdaw: {noun} '(\w+)'", done.stderr, re.M), ['one', 'two'])
 
     def test_json_output_warns_of_an_incomplete_result(self):
         done = self.run_command('jackdaw -o json topic clients unreachable', status=0)
@@ -94,7 +87,16 @@ class FailedTopics(unittest.TestCase):
 
     def test_kafka_configs_reports_a_denied_topic(self):
         done = self.run_command('kafka-configs --describe --entity-type topics', status=1)
-        self.assertEqual(re.findall(r'configs for topic ([a-z]+)', done.stdout), sorted({*LEADERS, 'wide'} - {'hidden'}))
+        self.assertEqual(re.findall(r'configs for topic (\S+)', done.stdout), sorted({*LEADERS, 'wide'} - {'hidden'}))
+
+
+class MissingNames(unittest.TestCase):
+    def test_json_output_reports_each_name(self):
+        with Broker() as broker:
+            for noun, verb in ('topic', 'delete'), ('group', 'delete'), ('group', 'describe'):
+                done = subprocess.run([BIN / 'jackdaw', '-b', f'127.0.0.1:{broker.port}', '-o', 'json', noun, verb, 'one', 'two'],
+                                      stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=90, check=False)
+                self.assertEqual((done.returncode, re.findall(rf"{noun} '(\w+)'", done.stderr)), (4, ['one', 'two']), done.stderr)
 
 
 if __name__ == '__main__':
