@@ -83,6 +83,9 @@ void node::pace_disks(log::disk& d) {
 node::~node() {
   for (const auto& s : shards_) s->state().tasks.close();
   for (const auto& s : shards_) s->state().peers.abandon();
+  shards_.clear();
+  // The host keeps the pools, and the journals' files must not outlive the disk.
+  info_->pools->journals.clear();
 }
 
 void node::start(unique_function<void(result<void>)> ready) {
