@@ -213,10 +213,11 @@ class remote_log_cutter {
     auto index = tier::load_index(store_, where_, segment);
     if (index && is_missing) index = fail(errc::not_found, "a remote segment is missing");
     if (!index && !tier::is_lost(index.error())) return index.error();
-    // A corrupt index counts as transactional. A hole exposes no records, but can have the commit marker of an earlier
-    // one, unless the sample shows that no transaction was open.
+    // A corrupt index counts as transactional. A hole or an accepted gap exposes no records, but can have the commit
+    // marker of an earlier one, unless the sample shows that no transaction was open.
+    const bool has_records = !is_missing && !tier::is_accepted_gap(segment);
     is_needed_ =
-        is_needed_ || (index ? has_transactions_after(*index, sample_.end) : !is_missing || sample_.is_missing);
+        is_needed_ || (index ? has_transactions_after(*index, sample_.end) : has_records || sample_.is_missing);
     if (!index && segment.base < sample_.end) {
       if (on_loss_ == lost_segment::fail) return index.error();
       if (!is_needed_) return true;

@@ -32,7 +32,10 @@ class LateRestore(unittest.TestCase):
     def wait_for_checkpoint(self, topic):
         def restorable_end():
             done = self.attempt(topic.name, '--at', now_ms(), '--as', 'unused')
-            return done.stderr if done.returncode else json.loads(done.stdout)['partitions'][0]['end']
+            if done.returncode:
+                return done.stderr
+            plan = json.loads(done.stdout)
+            return plan['losses'] or plan['partitions'][0]['end']
         wait_for(restorable_end, topic.offset(LATEST))
 
     def deletions(self, name):

@@ -125,6 +125,15 @@ TEST_F(consistent_point, keeps_plain_records_after_a_hole) {
   EXPECT_TRUE(bucket.torn_partitions.empty());
 }
 
+TEST_F(consistent_point, keeps_plain_records_around_an_accepted_gap) {
+  checkpoint({sample(local, 0, 0, false)});  // before the topic restore that created "orders"
+  commit(segment(orders, 0, 10));
+  commit({offset{10}, offset{20}, 0, where.own_root(), leader_epoch{0}, leader_epoch{0}});
+  commit(segment(orders, 20, 30));
+  restore();
+  EXPECT_EQ(point(orders), "0-30");
+}
+
 TEST_F(consistent_point, cuts_inside_a_manifest_but_not_across_a_hole) {
   std::vector<tier::remote_range> children;
   for (const int base : {0, 10, 20, 30}) children.push_back(segment(orders, base, base + 10, base + 10));
