@@ -75,7 +75,26 @@ void add_backup(const listed_backup& backup, survey& out) {
     point = std::move(*latest);
 }
 
+bool is_within_accepted_gaps(const tier::source_archive& archive, offset_span span) {
+  auto segment =
+      std::ranges::partition_point(archive.segments, [&](const auto& s) { return s.range.end <= span.base; });
+  for (; segment != archive.segments.end() && tier::is_accepted_gap(segment->range); ++segment) {
+    if (segment->range.end >= span.end) return true;
+  }
+  return false;
+}
+
+// An accepted gap has no objects. If the leader committed it after the snapshot, only the plan tells it from a hole.
+void restore_accepted_gaps(restore_point& point, const tier::source_archive& archive) {
+  std::erase_if(point.missing, [&](const offset_span& span) { return is_within_accepted_gaps(archive, span); });
+  for (auto& range : point.log.ranges) {
+    if (range.level == 0 && is_within_accepted_gaps(archive, {range.base, range.end}))
+      range.size_bytes = range.index_bytes = 0;
+  }
+}
+
 void inherit_tail(restore_point& point, const metadata::restored_tail& known, const result<tier::tail_plan>& stored) {
+  if (stored) restore_accepted_gaps(point, stored->archive);
   if (point.end() > known.end) return;
   const bool follows_remote_log = stored && (!point.log.ranges.empty() || !stored->archive.segments.empty());
   if (!stored || (follows_remote_log && point.log.end < stored->start)) {

@@ -2,6 +2,7 @@
 
 #include "jackdaw/metadata/group_changes.hpp"
 #include "jackdaw/metadata/remote_updates.hpp"
+#include "jackdaw/tier/discovery.hpp"
 
 namespace jackdaw::restore {
 namespace {
@@ -132,6 +133,18 @@ TEST_F(consistent_point, keeps_plain_records_around_an_accepted_gap) {
   commit(segment(orders, 20, 30));
   restore();
   EXPECT_EQ(point(orders), "0-30");
+}
+
+TEST_F(consistent_point, keeps_an_accepted_gap_that_was_committed_after_the_snapshot) {
+  const tier::remote_range gap{offset{10}, offset{20}, 0, where.own_root(), leader_epoch{0}, leader_epoch{0}};
+  const tier::source_archive copied{
+      where, offset{0}, {{segment(orders, 0, 10)}, {gap, true}, {segment(orders, 20, 30)}}};
+  ASSERT_TRUE(tier::store_tail_plan(store, "plan", {offset{30}, offset{30}, {}, {}, copied}));
+  add(metadata::restored_tail_changed{orders, p0, {offset{30}, "plan"}});
+  restore();
+  EXPECT_EQ(point(orders), "0-30+30-30/0");
+  EXPECT_TRUE(tier::is_accepted_gap(restored->find_remote_log(orders, p0)->ranges[1]));
+  EXPECT_TRUE(bucket.partitions.at({orders, p0}).missing.empty());
 }
 
 TEST_F(consistent_point, cuts_inside_a_manifest_but_not_across_a_hole) {
