@@ -47,14 +47,12 @@ partition* leader_reconciler::find_elected(const partition_key& key) const {
 task<> leader_reconciler::take_step(partition_key key, leader_epoch epoch) {
   auto* p = find_elected(key);
   if (p == nullptr || is_reconciled(*shard_.image, *p)) co_return;  // for example, tiering was disabled
-  const auto* remote = remote_log_of(*p);
   if (must_find_lost_uploads(*shard_.image, *p)) {
     co_await recover_uploads(key, epoch);
-  } else if (must_load_tail(*shard_.image, *p) &&
-             (remote == nullptr || tier::continues_remote_log(p->log(), *remote))) {
+  } else if (must_load_tail(*shard_.image, *p)) {
     co_await load_tail(key, epoch);
   } else {
-    co_await attempt(key, epoch, remote->end);
+    co_await attempt(key, epoch, remote_log_of(*p)->end);
   }
 }
 
@@ -391,6 +389,7 @@ task<> leader_reconciler::load_tail(partition_key key, leader_epoch epoch) {
   tail_load load{key, epoch, log::directory_name(p->name()), *find_restored_tail(*shard_.image, key)};
   auto outcome = co_await load_plan(&load);
   if (outcome) outcome = co_await copy_archive(&load);
+  if (outcome) outcome = co_await continue_remote_log(&load);
   if (outcome) outcome = co_await start_log(&load);
   if (outcome) outcome = co_await load_sources(&load);
   if (outcome) outcome = co_await finish_tail(&load);
@@ -452,12 +451,11 @@ task<result<void>> leader_reconciler::load_plan(tail_load* load) {
   co_return outcome;
 }
 
-// Fails with errc::closed if it has copied anything, because the log must then restart at the new tiered end.
+// Precedes any restart of the local log, because a partial copy can end with a gap or a hole, which has no state.
 task<result<void>> leader_reconciler::copy_archive(tail_load* load) {
   const auto& archive = load->plan.archive;
   if (archive.segments.empty()) co_return result<void>();
   const archive_copier copier{shard_, *commits_, load->key, load->epoch, archive};  // the plan came from a store
-  if (copier.is_done()) co_return result<void>();
   const auto may_continue = [&] { return find_idle(load->key, load->epoch) != nullptr && !copier.is_done(); };
   while (may_continue()) {
     const auto next = copier.next_segment().range;
@@ -472,6 +470,16 @@ task<result<void>> leader_reconciler::copy_archive(tail_load* load) {
     if (outcome && may_continue() && copier.next_segment().range == next) outcome = co_await copier.skip_segment();
     if (!outcome) co_return outcome;
   }
+  co_return copier.is_done() ? result<void>() : interrupted_tail_load();
+}
+
+// Fails with errc::closed after a restart at the tiered end, which can make the rest of the load unnecessary.
+task<result<void>> leader_reconciler::continue_remote_log(const tail_load* load) {
+  const auto* p = find_idle(load->key, load->epoch);
+  if (p == nullptr) co_return interrupted_tail_load();
+  const auto* remote = remote_log_of(*p);
+  if (remote == nullptr || tier::continues_remote_log(p->log(), *remote)) co_return result<void>();
+  co_await attempt(load->key, load->epoch, remote->end);
   co_return interrupted_tail_load();
 }
 

@@ -80,6 +80,7 @@ class leader_reconciler {
   task<> load_tail(partition_key key, leader_epoch epoch);
   task<result<void>> load_plan(tail_load* load);
   task<result<void>> copy_archive(tail_load* load);
+  task<result<void>> continue_remote_log(const tail_load* load);
   task<result<void>> start_log(tail_load* load);
   task<result<void>> load_sources(tail_load* load);
   task<result<void>> load_chunk(tail_load* load, std::string object, tier::chunk part);

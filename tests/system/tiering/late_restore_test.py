@@ -94,6 +94,23 @@ class LateRestore(unittest.TestCase):
         for name in 'unsaved-copy', 'unsaved-again':
             self.assertEqual(TieredTopic(self.cluster, name).read(), topic.written[:10] + topic.written[20:])
 
+    def test_a_copy_that_is_interrupted_after_a_gap_resumes(self):
+        topic = self.cluster.topic('gapped', **TIERED).write_tail()
+        self.wait_for_checkpoint(topic)
+        since = now_ms()
+        for _ in range(2):
+            self.wait_for_checkpoint(topic.write_tail())
+        _, lost, blocker = topic.objects('.log')
+        lost.unlink()
+        content = blocker.read_bytes()
+        blocker.write_bytes(bytes(len(content)))   # the same size, so the plan does not detect the corruption
+
+        self.restore('gapped', '--since', since, '--as', 'gapped-copy', '--allow-incomplete', '--execute', '--no-wait')
+        copy = TieredTopic(self.cluster, 'gapped-copy')
+        self.cluster.brokers[copy.leader()].said('Failed to load restored records .*gapped-copy')
+        blocker.write_bytes(content)
+        self.assertEqual(copy.read(), topic.written[:10] + topic.written[20:])
+
     def test_tiering_can_be_enabled_after_the_mistake(self):
         topic = self.cluster.topic('later', **BACKED_UP, cleanup_policy='compact')
         self.wait_for_checkpoint(topic)
