@@ -1,6 +1,6 @@
 // Makes an elected leader's log continue the committed remote log. The partition is `preparing` meanwhile.
 //
-//   1. After a quorum recovery, commit the uploads that the metadata has lost.
+//   1. After a topic restore, copy the source's remote segments.
 //   2. If the log is behind or diverged, restart it at the tiered end.
 //   3. After a restore, load the restored tail.
 //   4. Append the missing transaction markers.
@@ -13,7 +13,6 @@
 #include <set>
 
 #include "jackdaw/base/say_once.hpp"
-#include "jackdaw/tier/discovery.hpp"
 #include "jackdaw/tier/restart_point.hpp"
 #include "jackdaw/tier/tail_plan.hpp"
 #include "restart_loader.hpp"
@@ -34,9 +33,12 @@ class leader_reconciler {
   // Takes the next step, or backs off after a failure.
   task<> take_step(partition_key key, leader_epoch epoch);
 
-  // ---- Also used by backup_recovery.
+  // ---- Also used by backup_recovery and upload_recovery.
   using store_read = std::function<result<void>(tier::object_store&)>;
   using marker_report = void (*)(shard_context&, const partition&, const log::producer_description&, offset plan_end);
+  const metadata::remote_log* remote_log_of(const partition& p) const;
+  // Null unless the partition waits to lead.
+  partition* find_elected(const partition_key& key) const;
   // Null if the attempt is outdated or the log is busy.
   partition* find_idle(const partition_key& key, leader_epoch epoch) const;
   // Does nothing if the attempt has become outdated while it waited for the log.
@@ -52,29 +54,16 @@ class leader_reconciler {
  private:
   struct tail_load;
   struct progress final : partition_attachment {
-    leader_epoch searched_in;   // this broker has looked for lost uploads as the leader of this epoch
     leader_epoch completed_in;  // the transactions that are still open in this epoch are really open
   };
 
-  static bool must_find_lost_uploads(const metadata::image& image, const partition& p);
   static bool must_load_tail(const metadata::image& image, const partition& p);
-  static std::int64_t served_generation(const metadata::image& image, const partition& p);
-  static metadata::root_index first_trusted_root(const metadata::image& image, const partition& p);
-  // Null unless the partition waits to lead.
-  partition* find_elected(const partition_key& key) const;
   task<> attempt(partition_key key, leader_epoch epoch, offset tiered_end);
   // Like find_idle(), and null if the tiered end has changed.
   partition* find_writable(const partition_key& key, leader_epoch epoch, offset tiered_end) const;
   log_truncation restart_of(const partition& p, const tier::restart_point& point) const;
   bool complete_transactions(partition& p, const tier::restart_point& point);
-  const metadata::remote_log* remote_log_of(const partition& p) const;
   bool append_marker(partition& p, const log::producer_description& producer, bool commits);
-
-  // ---- uploads
-  task<> recover_uploads(partition_key key, leader_epoch epoch);
-  task<result<void>> find_lost_uploads(partition_key key, leader_epoch epoch, tier::log_location where,
-                                       tier::discovered_segments* found);
-  task<result<void>> commit_uploads(metadata::remote_update update, const tier::discovered_segments* found);
 
   // ---- the tail. errc::closed means that the attempt is outdated.
   task<> load_tail(partition_key key, leader_epoch epoch);

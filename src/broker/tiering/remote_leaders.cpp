@@ -244,7 +244,7 @@ void remote_leaders::check_transfer(const led_log_ptr& led, offset gap_start) {
   start(led, led->transfer, "Leadership transfer", transfer_leadership(led.get(), gap_start));
 }
 
-// A leader that commits lost uploads before it serves (leader_reconciler.hpp) can fill the remote log.
+// A leader that commits lost uploads before it serves (upload_recovery.hpp) can fill the remote log.
 void remote_leaders::check_waiting_leader(const led_log_ptr& led) {
   check_within(*led, first_remote_check_within);
   if (led->remote().ranges.size() >= metadata::remote_ranges_max && may_use_store() && is_due(*led, led->spill))

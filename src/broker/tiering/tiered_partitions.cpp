@@ -18,6 +18,7 @@
 #include "tiered_logs.hpp"
 #include "tiering.hpp"
 #include "tiering_pools.hpp"
+#include "upload_recovery.hpp"
 
 namespace jackdaw::broker {
 namespace {
@@ -73,7 +74,7 @@ std::optional<std::string_view> tiered_partitions::obstacle_to(replica::role rol
     if (backup_recovery::must_report_loss(p)) partitions_.report_lost_records(p);
     return "this replica is recovering from its backup";
   }
-  if (leader_reconciler::is_reconciled(image, p)) return std::nullopt;
+  if (!upload_recovery::is_needed(image, p) && leader_reconciler::is_reconciled(image, p)) return std::nullopt;
   if (lacks_own_uploads(image, p) &&
       partitions_.has_other_in_sync(*image.find_partition(p.topic_id(), p.name().partition)))
     partitions_.report_lost_records(p);
@@ -83,12 +84,14 @@ std::optional<std::string_view> tiered_partitions::obstacle_to(replica::role rol
 task<> tiered_partitions::prepare(partition_key key, leader_epoch epoch) {
   if (!reconciler_) {
     const partition_extension& self = *this;
-    reconciler_ = std::make_unique<leader_reconciler>(shard_, partitions_, self, loader(),
-                                                      store_ != nullptr ? store_->commits.get() : nullptr);
-    recovery_ = std::make_unique<backup_recovery>(shard_, *reconciler_);
+    auto* commits = store_ != nullptr ? store_->commits.get() : nullptr;
+    reconciler_ = std::make_unique<leader_reconciler>(shard_, partitions_, self, loader(), commits);
+    backup_recovery_ = std::make_unique<backup_recovery>(shard_, *reconciler_);
+    upload_recovery_ = std::make_unique<upload_recovery>(shard_, *reconciler_, commits);
   }
   const auto* p = partitions_.find_open(key);
-  if (p != nullptr && backup_recovery::is_needed(shard_, *p)) return recovery_->take_step(key, epoch);
+  if (p != nullptr && backup_recovery::is_needed(shard_, *p)) return backup_recovery_->take_step(key, epoch);
+  if (p != nullptr && upload_recovery::is_needed(*shard_.image, *p)) return upload_recovery_->take_step(key, epoch);
   return reconciler_->take_step(key, epoch);
 }
 

@@ -19,6 +19,7 @@ class backup_recovery;
 class leader_reconciler;
 class restart_loader;
 class tiering;
+class upload_recovery;
 
 // Until `until`, the leader's cleaner keeps the tombstones and transaction markers from offset `from` on.
 void hold_removals_for_backup(partition& p, offset from, time_point until);
@@ -56,9 +57,10 @@ class tiered_partitions final : private partition_extension, private remote_sour
   partition_store& partitions_;
   tiering* store_;
   local_retention retention_;
-  std::unique_ptr<restart_loader> loader_;         // created on first use
-  std::unique_ptr<leader_reconciler> reconciler_;  // created on first use
-  std::unique_ptr<backup_recovery> recovery_;      // created with `reconciler_`
+  std::unique_ptr<restart_loader> loader_;            // created on first use
+  std::unique_ptr<leader_reconciler> reconciler_;     // created on first use
+  std::unique_ptr<backup_recovery> backup_recovery_;  // created with `reconciler_`
+  std::unique_ptr<upload_recovery> upload_recovery_;  // created with `reconciler_`
 };
 
 }  // namespace jackdaw::broker
