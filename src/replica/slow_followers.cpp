@@ -9,6 +9,8 @@ namespace {
 constexpr int much_slower_factor = 3;
 // TCP needs many round trips for a burst of records, during which the follower shows no progress.
 constexpr int round_trips_allowed = 32;
+// For a follower that has acknowledged nothing since it or the leader started.
+constexpr duration assumed_round_trip = std::chrono::milliseconds(250);
 constexpr duration peak_half_life = std::chrono::seconds(3);
 // Covers the interval between the fetches of a follower that its disk throttles.
 constexpr duration busy_grace_max = std::chrono::seconds(5);
@@ -66,8 +68,9 @@ void slow_followers::evaluate(const ack_summary& summary, time_point at, duratio
   const auto wait = std::max(summary.fastest.value_or(duration::zero()), summary.silence);
   if (wait <= delay_allowed) return;
   const auto others = delay_of_others(summary.replica, at - wait, at);
-  if (!others || !state.best) return excuse(at);
-  const auto limit = delay_allowed + round_trips_allowed * round_trip(*state.best) + much_slower_factor * *others;
+  if (!others) return excuse(at);
+  const auto distance = state.best ? round_trip(*state.best) : assumed_round_trip;
+  const auto limit = delay_allowed + round_trips_allowed * distance + much_slower_factor * *others;
   if (summary.fastest && *summary.fastest <= limit) return excuse(at);
   const auto start = std::max(at - wait, state.excused_until);
   if (at - start <= limit || at <= state.counted_until) return;

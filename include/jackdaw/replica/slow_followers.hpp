@@ -6,7 +6,7 @@
 //
 // A false alarm is worse than a stall, so each of these makes a wait acceptable:
 //   - The follower has acknowledged another partition promptly. The fault is then not the broker's.
-//   - The follower's best response time is unknown, or is so long that its distance can explain the wait.
+//   - The follower's distance can explain the wait. It counts as distant until its best response time is known.
 //   - The other followers or the leader's own disk have recently been slow too, or there is no other follower.
 //   - The follower is writing at a high rate. At full throughput, the whole queue forms at the slowest replica.
 #pragma once

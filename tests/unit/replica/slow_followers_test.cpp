@@ -81,6 +81,15 @@ TEST_F(slow_follower_rule, allows_for_the_round_trip_of_a_distant_follower) {
   EXPECT_TRUE(rule.slow().empty());
 }
 
+TEST_F(slow_follower_rule, treats_a_follower_without_any_acknowledgement_as_distant) {
+  rule.forget(suspect, now);
+  run_silent(8s, {acks(healthy, 2ms)});
+  EXPECT_TRUE(rule.slow().empty());
+  now += 1s;
+  step({acks(healthy, 2ms), {.replica = suspect, .silence = 9100ms}});
+  EXPECT_TRUE(is_slow());
+}
+
 TEST_F(slow_follower_rule, does_not_take_a_normal_fsync_for_distance) {
   rule.forget(suspect, now);
   run(1min, {acks(leader, 30ms), acks(healthy, 32ms), acks(suspect, 32ms)});
