@@ -11,6 +11,7 @@ import unittest
 from typing import IO, Any
 
 from support.broker import BIN, Broker
+from support.waiting import wait_for
 
 TOOLS = ('console-producer', 'console-consumer', 'console-share-consumer', 'producer-perf-test', 'consumer-perf-test',
          'verifiable-producer', 'verifiable-consumer')
@@ -126,6 +127,7 @@ class RecordTools(unittest.TestCase):
         lines = [str(n) for n in range(10_000)]
         for more in ('', '--command-property max.in.flight.requests.per.connection=5'):
             self.tool('console-producer', f'--request-required-acks 1 {more}', '\n'.join(lines))
+        wait_for(lambda: len(self.stored()) >= 2 * len(lines))   # an acks=1 record is readable only after its fsync
         self.assertTrue(self.stored() == lines * 2)
 
     def test_keyless_lines_stay_on_one_partition_for_batch_size(self) -> None:
